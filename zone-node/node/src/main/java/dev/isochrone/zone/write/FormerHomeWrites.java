@@ -12,9 +12,10 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
 /**
- * Settles writes whose outcome was unknown when their rows moved away. The write goes through the
- * former home's log once more, routed by a home version that the log has frozen. So it can't take
- * effect, but its session answers if an earlier attempt did. Pure.
+ * Settles writes whose outcome was unknown when their rows moved away. The client repeats such a
+ * write at the former home, where it goes through the log once more, with a home version that the
+ * log has frozen. So this attempt can't take effect. But the log looks at the write's session
+ * first, and answers with the stored result if an earlier attempt did. Pure.
  */
 final class FormerHomeWrites {
   /** Older than every version that a log freezes. */
@@ -52,7 +53,10 @@ final class FormerHomeWrites {
         : Optional.empty();
   }
 
-  /** Translates the log's refusal: it only looks at the routing if the session has no result. */
+  /**
+   * Turns the log's refusal for the frozen version into "never written". The log looks at the
+   * routing only if the session has no result, so no earlier attempt took effect.
+   */
   static Refusal verdict(Refusal refusal) {
     return refusal.code() == RefusalCode.HOME_MOVING ? HomeRefusals.NEVER_WRITTEN : refusal;
   }

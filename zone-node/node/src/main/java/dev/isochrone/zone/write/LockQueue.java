@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * The row locks of a node's leaders. They make the writers of a hot row wait instead of fail. As in
  * PostgreSQL, a request waits only for holders, and waiters are served in the order of arrival.
  *
+ * <p>Each locked row has a queue with one <b>place</b> for each owner that holds the row or waits
+ * for it. A waiting request is a <b>turn</b>. An owner is a transaction, or a <b>plain write</b>
+ * outside any transaction that has met a locked row. A large commit locks its rows as one sorted
+ * <b>block</b>, without a place for each.
+ *
  * <p>Safety never depends on these locks: they are only in memory, and apply validates each commit.
  * Thread-safe; never blocks.
  */
@@ -144,8 +149,8 @@ public final class LockQueue {
   }
 
   /**
-   * Makes room for further locks, or returns the largest owner, for which this one must wait. A
-   * first request always fits.
+   * Reserves memory for further locks. If there is none, it returns the owner with the most memory,
+   * for which this one must wait. An owner's first request always fits.
    */
   public synchronized Optional<TransactionId> reserve(TransactionId owner, List<StoredKey> keys) {
     Places places = byOwner.get(owner);
@@ -205,7 +210,10 @@ public final class LockQueue {
     return true;
   }
 
-  /** The places of a row; null if there are none. A block that has the row first gets its place. */
+  /**
+   * The places of a row; null if there are none. If a block has the row, this method first gives
+   * the block's owner a place.
+   */
   private synchronized @Nullable List<Place> queueOf(StoredKey key) {
     if (!blocks.isEmpty()) {
       for (Map.Entry<TransactionId, List<Mutation>> block : blocks.entries()) {
@@ -289,6 +297,9 @@ public final class LockQueue {
     serve(queue);
   }
 
+  /**
+   * Grants each waiting request in a row's queue that no holder blocks, in the order of arrival.
+   */
   private synchronized void serve(List<Place> queue) {
     for (Place next : queue) {
       Turn turn = next.turn;
@@ -299,7 +310,10 @@ public final class LockQueue {
     }
   }
 
-  /** Forgets a granted request of the mode NONE. Until then, later writers don't hold it up. */
+  /**
+   * Removes the places that requests of the mode NONE have left; real locks stay. Such a request
+   * holds nothing, but until this call its granted place keeps it from waiting for later writers.
+   */
   public void leave(TransactionId owner, List<StoredKey> keys) {
     keys.stream()
         .filter(key -> !holds(owner, key, RowLockMode.KEY_SHARE))
@@ -340,7 +354,10 @@ public final class LockQueue {
     }
   }
 
-  /** In a loop, because an owner that wakes up may release its locks at once. */
+  /**
+   * Completes the ended turns outside the lock. One thread does that in a loop, instead of
+   * recursively, because an owner that wakes up may release its locks at once.
+   */
   private void wakeUp() {
     synchronized (this) {
       if (isWaking) {
@@ -359,9 +376,9 @@ public final class LockQueue {
   }
 
   /**
-   * Runs a plain write after the transactions that wait for one of its rows. It holds at most one
-   * lock, so it is in no deadlock. No coordinator knows it, so recovery ends its wait within a
-   * second, and its client repeats it.
+   * Runs a plain write, after the transactions that hold or wait for the first of its rows that has
+   * any. The write holds at most one lock, so it is in no deadlock. No coordinator knows its owner,
+   * so recovery ends its wait within a second, and its client repeats it.
    */
   <T> CompletableFuture<Outcome<T>> inTurn(
       List<Mutation> mutations, Supplier<CompletableFuture<Outcome<T>>> write) {
@@ -378,7 +395,8 @@ public final class LockQueue {
   }
 
   /**
-   * Plain writes don't queue behind each other, or a busy row would never return to group commit.
+   * Whether a transaction holds the row or waits for it. Other plain writes don't count: if they
+   * queued behind each other, a busy row would never return to group commit.
    */
   private synchronized boolean hasTransaction(StoredKey key) {
     List<Place> queue = queueOf(key);
@@ -413,7 +431,7 @@ public final class LockQueue {
     return place;
   }
 
-  /** Also notes the holders as blockers. */
+  /** Whether a request must wait. It also notes the holders in {@code blockers}. */
   private synchronized boolean isBlocked(TransactionId owner, StoredKey key, RowLockMode mode) {
     List<TransactionId> holders = holders(owner, key, mode);
     for (TransactionId holder : holders) {

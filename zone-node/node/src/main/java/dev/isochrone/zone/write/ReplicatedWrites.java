@@ -51,13 +51,17 @@ public final class ReplicatedWrites {
   private final LockQueue locks;
   private final Allowance queued;
 
-  /** Separate, so that a region that is away does not hold up writes that don't need it. */
+  /**
+   * The memory of writes that wait for other regions. It is separate from {@code queued}, so that a
+   * region that is away does not hold up writes that don't need it.
+   */
   private final Allowance waiting;
 
   /**
    * Creates the writer of a node.
    *
-   * @param bytesMax of unanswered writes with the concern {@code home}, and again of all others
+   * @param bytesMax the limit for unanswered writes with the concern {@code home}, and a second one
+   * of the same size for all other writes
    */
   ReplicatedWrites(
       Region region,
@@ -140,10 +144,11 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * The concern {@code all} waits for the regions that {@link HomeVersions#counts}. The entries of
-   * an index leave out the other regions at every format level: publishing the index raises the
-   * home version, and those regions must reach that version first. Entries also leave out the
-   * regions that DDL skips.
+   * Whether a peer counts for a concern. Only the concern {@code all} leaves peers out: those that
+   * are failed over, and don't {@linkplain HomeVersions#counts count} again yet. For rows, it does
+   * so only with {@code RETURNING_REGIONS}. For the entries of an index, it does so at every format
+   * level: publishing the index raises the home version, and those regions must reach that version
+   * first. Entries also leave out the regions that DDL skips.
    */
   private boolean isAwaited(
       Region peer, PartitionReplica replica, LocatedRow row, WriteConcern concern) {
@@ -155,7 +160,8 @@ public final class ReplicatedWrites {
     } else if (versions.counts(peer)) {
       return true;
     }
-    // By a later directory than this node's, the region may count again.
+    // Wait after all if the log has frozen a later home version, by which the region may count
+    // again.
     return !FormatFeature.RETURNING_REGIONS.isOn(formatLevel.getAsInt())
         || replica.metadata().parts().freeze().homeVersion() > versions.current();
   }
@@ -180,12 +186,13 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * The region that takes over in a failover also acknowledges late writes, but only puts them into
-   * the conflict log. So an acknowledgement does not prove that the row has changed.
+   * Turns a success into an unknown outcome if this region has been failed over. Its heir also
+   * acknowledges late writes, but only puts them into the conflict log. So an acknowledgement does
+   * not prove that the row has changed.
    */
   private CompletableFuture<Outcome<Version>> checkNotFailedOver(LocatedRow row, Version version) {
     HomeVersions versions = directory.get().overrides().versions();
-    // After a cut, the wait can have lasted until the end of the failover.
+    // A cut counts too, because the wait can have lasted until the end of the failover.
     boolean isFailedOver =
         versions.isFailedOver(region)
             || versions.cuts().stream()

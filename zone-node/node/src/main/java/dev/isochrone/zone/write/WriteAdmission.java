@@ -114,7 +114,10 @@ public final class WriteAdmission {
     return request.isBlock() ? checkBlock(first, places, request) : Optional.empty();
   }
 
-  /** Failed conditions and write concerns take one row for all, which needs one partition key. */
+  /**
+   * Refuses a block whose rows are in several partitions, or that has a condition or write concern.
+   * Those let one row stand for all, which works only within one partition key.
+   */
   private static Optional<Refusal> checkBlock(
       LocatedRow first, List<RowPlace> places, WriteRequest request) {
     Layout layout = first.directory().region(first.home().region()).orElseThrow().layout();
@@ -149,14 +152,20 @@ public final class WriteAdmission {
         .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()));
   }
 
-  /** A node that knows the definition turns a plain write of homed rows into a transaction. */
+  /**
+   * Refuses a plain write to a table with homes that SQL defines. A node that knew the definition
+   * would have turned the write into a transaction, so the caller's node is behind.
+   */
   private static Optional<Refusal> checkPlain(TableSpec table) {
     return (table.attributes().hasDefinition() && !table.isMultiMaster())
         ? Optional.of(DEFINED)
         : Optional.empty();
   }
 
-  /** The same for a caller that never repeats a write at another home. */
+  /**
+   * Refuses a write unless the leader has all earlier versions of the row, and no failover can have
+   * taken the row. It suffices for a caller that never repeats a write at another home.
+   */
   public Optional<Refusal> checkAtHome(LocatedRow row, PartitionReplica leader) {
     return firstCopy
         .checkWrite(row, leader)
@@ -165,7 +174,10 @@ public final class WriteAdmission {
         .or(() -> advanceClock(row.table()));
   }
 
-  /** Other clocks have dated the steps of a staged commit, and no later write may precede them. */
+  /**
+   * Moves the clock past the last step of the table's staged commit or load. Other clocks have
+   * dated that step, and no later write may get an earlier time.
+   */
   private Optional<Refusal> advanceClock(TableSpec table) {
     HlcTimestamp step = new Visibility(table).lastStep();
     return (step.isAfter(clock.latest())

@@ -14,7 +14,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
 
-/** Computes the frontier of an origin region from those of its partitions. */
+/**
+ * Sums up how much a partition has received from another region, the origin. The partition keeps
+ * one {@link Cursor} for each partition of that region, and has the region's changes only up to the
+ * least of their frontiers. This class computes such totals, and advances the cursors when a batch
+ * arrives, also across splits and merges in the origin.
+ */
 public final class OriginFrontier {
   private OriginFrontier() {}
 
@@ -93,8 +98,9 @@ public final class OriginFrontier {
   }
 
   /**
-   * The least frontier of the origin's partitions after each was extended; MIN until this partition
-   * has received a batch from each of them.
+   * The least frontier of the origin's partitions, after a function has raised each of them, for
+   * example over a period in which the sender was idle. MIN until this partition has received a
+   * batch from each of them.
    */
   public static HlcTimestamp extended(
       PartitionMetadata metadata,
@@ -135,7 +141,9 @@ public final class OriginFrontier {
     addNewPartitions(cursors, sender);
     Cursor next = cursors.getOrDefault(sender.origin(), Cursor.NONE).after(batch);
     cursors.put(sender.origin(), next);
-    // Until then their cursors hold the region's frontier, because their rows are on their way.
+    // Retire the cursors of partitions that have merged into the sender, once the sender's frontier
+    // has reached the merge. Until then their rows are on their way, so their cursors must hold the
+    // region's frontier back.
     if (!sender.merged().at().isAfter(next.frontier())) {
       for (int merged : sender.merged().ids()) {
         OriginPartition child = new OriginPartition(sender.origin().origin(), merged);
@@ -146,9 +154,10 @@ public final class OriginFrontier {
   }
 
   /**
-   * Adds a cursor for each partition that a split has added to the sender's region. It begins at
-   * the region's frontier, which has not passed the split: the parent's batches name the new number
-   * of partitions from there on. So that frontier waits for the child, and never falls.
+   * Adds a cursor for each partition that a split has added to the sender's region. The new cursor
+   * begins at the region's frontier. That frontier has not passed the split, because the parent's
+   * batches name the new number of partitions from the split on. So the region's frontier now waits
+   * for the child, and never falls.
    */
   private static void addNewPartitions(
       SortedMap<OriginPartition, Cursor> cursors, ChangeBatch.Source sender) {

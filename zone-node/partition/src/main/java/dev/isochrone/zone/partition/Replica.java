@@ -27,7 +27,8 @@ public interface Replica {
   boolean isAdopting();
 
   /**
-   * Refuses to write over late writes while other regions may have rows that the disks have lost.
+   * Refuses while other regions may have rows that this partition's disks have lost. Until then it
+   * must not correct late writes, because it could take its own lost rows for such writes.
    */
   Optional<Refusal> checkVerified();
 

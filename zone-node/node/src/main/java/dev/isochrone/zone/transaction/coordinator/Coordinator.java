@@ -52,8 +52,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Begins the transactions that this node coordinates, and keeps what they share. Thread-safe; never
- * blocks.
+ * The coordinator of a node: it begins the transactions of this node's clients, and keeps what they
+ * share, such as the memory budget and the latest time that they have seen. It also answers the
+ * questions of other nodes about these transactions. Thread-safe; never blocks.
  */
 public final class Coordinator {
 
@@ -73,11 +74,13 @@ public final class Coordinator {
   private final TransactionMemory memory;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
+  /** The ids of the running attempts to commit; see {@code attempt}. */
   private final Set<TransactionId> attempts = ConcurrentHashMap.newKeySet();
   private final NewLeaders newLeaders;
   private final SharedCalls<TimeQuestion, Outcome<Reply>> times = new SharedCalls<>(this::askTime);
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
+  /** By region, the latest time up to which its standbys have confirmed its writes. */
   private final ConcurrentMap<Origin, HlcTimestamp> promised = new ConcurrentHashMap<>();
   private volatile TemporaryFile.Factory files =
       () -> {
@@ -151,7 +154,10 @@ public final class Coordinator {
                 ((TickResult.Issued) tick).reading().at(), self.region().origin(), self.node()));
   }
 
-  /** Runs an attempt to commit under an id of its own, whose prepares recovery ends afterwards. */
+  /**
+   * Runs one attempt to commit under a new id. {@code status} reports that id as open only while
+   * the attempt runs, so recovery afterwards ends any prepares that the attempt has left.
+   */
   <T> Step<T> attempt(TimeLimit deadline, Step.Next<TransactionId, T> commit) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> Step.of(newId()))
@@ -162,8 +168,11 @@ public final class Coordinator {
   }
 
   /**
-   * Holds a table in all its present homes if it has never had rows, and returns the home version
-   * up to which it stays so. After a refusal, some partitions may hold it too.
+   * Puts a hold on a table in every partition of its present homes, provided that the table has
+   * never had rows. A hold keeps all writers out until the partition freezes a later home version.
+   * After a refusal, some partitions may have the hold all the same.
+   *
+   * @return the home version up to which the table stays empty
    */
   public CompletableFuture<Outcome<Integer>> holdUnused(int tableId, TimeLimit deadline) {
     Routes routes = calls.routes();
@@ -213,7 +222,8 @@ public final class Coordinator {
   }
 
   /**
-   * Waits until the standbys and the reachable heirs have what a region has written up to a time.
+   * Waits until the standbys of a region, and its other possible heirs that are within reach, have
+   * what the region has written up to a time.
    */
   public CompletableFuture<Outcome<Reply>> awaitHeirs(
       Region region, HlcTimestamp upTo, TimeLimit deadline) {
@@ -276,7 +286,10 @@ public final class Coordinator {
         .future();
   }
 
-  /** Answers a {@link Call.Status}. */
+  /**
+   * Answers a {@link Call.Status}: {@code Waiting}, with the holders of any lock that the
+   * transaction waits for, or {@code Unknown} if the transaction or attempt has ended.
+   */
   public Reply status(TransactionId id) {
     Transaction transaction = open.get(id);
     if (transaction != null) {
@@ -285,7 +298,10 @@ public final class Coordinator {
     return attempts.contains(id) ? new Reply.Waiting(List.of()) : new Reply.Unknown();
   }
 
-  /** Answers a new leader. */
+  /**
+   * Lists the next row locks of this node's transactions, by transaction and key, for a new leader
+   * that collects the locks of its slots.
+   */
   public Reply holdings(Call.Collect wanted) {
     newLeaders.onCollection();
     SortedMap<TransactionId, Transaction> all = new TreeMap<>(open);
@@ -296,6 +312,7 @@ public final class Coordinator {
             .toList());
   }
 
+  /** Rolls back expired transactions, and reminds other regions that this node has locks there. */
   public void tick() {
     for (Transaction transaction : open.values()) {
       transaction.rollBackIfExpired();
@@ -326,7 +343,7 @@ public final class Coordinator {
         holder.map(id -> "it waits for a lock of " + id).orElse(""));
   }
 
-  /** The number of this node's transactions that have ended so. */
+  /** The number of this node's transactions that have ended in this way. */
   public long count(Ending ending) {
     return endings.get(ending);
   }
@@ -356,14 +373,17 @@ public final class Coordinator {
   }
 
   /**
-   * No snapshot of this node is below a version that it has read or committed, so a connection
-   * never goes back.
+   * The latest time that this node's transactions have read or committed. New snapshots begin at or
+   * after it, so a connection never sees older rows than it has seen before.
    */
   HlcTimestamp latestSeen() {
     return new HlcTimestamp(latestSeen.get());
   }
 
-  /** Ignores the time of a clock that is far ahead, which no leader of this region could close. */
+  /**
+   * Raises {@code latestSeen} to this time. Ignores the time of a clock that is far ahead, because
+   * no leader of this region could close that time.
+   */
   void onSeen(HlcTimestamp time) {
     if (time.isAfter(latestSeen())
         && clock.observe(new ClockReading(time)) instanceof ObserveResult.Accepted) {

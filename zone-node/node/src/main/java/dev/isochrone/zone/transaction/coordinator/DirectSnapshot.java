@@ -30,18 +30,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot of a statement of READ COMMITTED, for as long as this node's replicas can answer its
- * reads. It asks their leader once for a time, and needs no transaction. Not thread-safe; blocks.
+ * A shortcut for the reads of one statement at READ COMMITTED: it reads this node's own replicas on
+ * the caller's thread, and needs no transaction. The first read asks the partition's leader for a
+ * time, and all reads show the rows as of that time. Not thread-safe; blocks.
  *
- * <p>If a read returns nothing, the statement goes on with {@link #view}. That view takes over the
- * time and the earlier reads, as if it had made them. The statement must not have written the
- * tables that it reads here.
+ * <p>A read returns an empty {@code Optional} if the shortcut can't serve it, for example because
+ * the row's home is another region or the replica is behind. The statement then goes on with {@link
+ * #view}, an ordinary snapshot of a transaction. That view takes over the time and the earlier
+ * reads, as if it had made them. The statement must not have written the tables that it reads here.
  */
 public final class DirectSnapshot {
   /** A larger get is faster on the threads of several partitions. */
   private static final int KEYS_PER_GET_MAX = 64;
 
-  /** Bounds the rows that it keeps for its view. */
+  /** Once the reads that are kept for {@link #view} exceed this size, the shortcut ends. */
   private static final int BYTES_MAX = 256 << 10;
 
   /** Waits for a call of the snapshot. */
@@ -58,9 +60,10 @@ public final class DirectSnapshot {
   private final boolean trustsLeases;
   private final int homeVersion;
 
-  /** Tells a view about each read so far. */
+  /** One action for each read so far, which adds that read to the {@code Reads} of a view. */
   private final List<Consumer<Reads>> history = new ArrayList<>();
 
+  /** The leader's answer to the request for a time; null until there is one. */
   private Reply.@Nullable Rows ofLeader;
   private Transaction.@Nullable View view;
   private HlcTimestamp at = HlcTimestamp.MIN;
@@ -77,7 +80,7 @@ public final class DirectSnapshot {
     this.homeVersion = node.calls().routes().homeVersion();
   }
 
-  /** Reads rows of one table, and returns them in this order. */
+  /** Reads rows of one table, and returns them in this order. Empty if a view must read them. */
   public Optional<List<Optional<Document>>> get(List<PlacedKey> keys) {
     if (keys.size() > KEYS_PER_GET_MAX) {
       return Optional.empty();
@@ -105,10 +108,14 @@ public final class DirectSnapshot {
     }
   }
 
-  /** Reads and removes the rows that have the home and the partition of the first. */
+  /**
+   * Reads the rows that share the home and the partition of the first row into {@code found}, and
+   * removes them from {@code rows}. Returns false if this node's replica can't serve them.
+   */
   private boolean getBesideFirst(List<LocatedRow> rows, Map<StoredKey, StoredRow> found) {
     LocatedRow first = rows.get(0);
     List<StoredKey> keys = new ArrayList<>();
+    // Moves the matching rows to keys; keys.add always returns true.
     rows.removeIf(row ->
         row.partition().id() == first.partition().id()
             && row.home().equals(first.home())
@@ -122,7 +129,10 @@ public final class DirectSnapshot {
     return reply.isPresent();
   }
 
-  /** Reads at most so many rows of a range, if that is within one partition key. */
+  /**
+   * Reads the first rows of a range. Empty if a view must read them, which is always so for a range
+   * that is not within one partition key.
+   */
   public Optional<Page> scan(
       TableSpec known, ScanRange range, ScanDirection direction, int rowsMax) {
     try {
@@ -188,7 +198,10 @@ public final class DirectSnapshot {
   }
 
   /**
-   * Whether {@link #at} covers the acknowledged writes of a row. The first call asks its leader.
+   * Whether the shortcut may read this row as of {@link #at}. The row must be at home in this
+   * region, in a transactional table without an open load or staged commit, and the time must cover
+   * the acknowledged writes of its partition and the table's last load. As long as the snapshot has
+   * no time, this method asks the row's leader for one.
    */
   private boolean hasTime(LocatedRow row) {
     TableSpec table = row.table();
@@ -232,7 +245,7 @@ public final class DirectSnapshot {
     transaction.reads().notBefore(since);
   }
 
-  /** Whether it has a time, or a view. */
+  /** Whether the snapshot has got its time from a leader, or has been continued by a view. */
   public boolean hasBegun() {
     return ofLeader != null || view != null;
   }

@@ -15,13 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The times that the partitions of one region have named to a snapshot. Each covers the writes that
- * its partition had acknowledged. Not thread-safe.
+ * The times that the partitions of one region have named to a snapshot when they were first asked.
+ * Each time covers all writes that its partition had acknowledged by then, so a read at that time
+ * or later misses none of them. Not thread-safe.
+ *
+ * <p>Leaders also name the slots for which they answer. Once all slots have an answer, the latest
+ * time covers the whole region, however its partitions split or merge afterwards.
  */
 final class FirstTimes {
   private final Map<Integer, HlcTimestamp> byPartition = new HashMap<>();
   private final List<SlotRange> slots = new ArrayList<>();
   private HlcTimestamp latest = HlcTimestamp.MIN;
+  /** Whether the answers so far cover all slots. */
   private boolean isComplete;
 
   void add(Confirmed confirmed, HlcTimestamp at) {
@@ -33,6 +38,7 @@ final class FirstTimes {
     }
   }
 
+  /** Whether these ranges together cover all slots. */
   static boolean areAll(List<SlotRange> slots) {
     int next = 0;
     for (SlotRange range :
@@ -42,7 +48,9 @@ final class FirstTimes {
     return next == Slot.COUNT;
   }
 
-  /** Present once all slots have answered. It holds for any later layout. */
+  /**
+   * A time that covers the whole region in any later layout; empty until all slots have answered.
+   */
   Optional<HlcTimestamp> ofRegion() {
     return isComplete ? Optional.of(latest) : Optional.empty();
   }
@@ -51,10 +59,12 @@ final class FirstTimes {
     return Optional.ofNullable(byPartition.get(partition)).or(this::ofRegion);
   }
 
+  /** Whether all slots have answered, and none has named a time after this one. */
   boolean areUpTo(HlcTimestamp at) {
     return isComplete && !latest.isAfter(at);
   }
 
+  /** The moment for a read at this time, which tells the leader whose writes it already covers. */
   Call.Moment moment(int partition, HlcTimestamp at) {
     if (areUpTo(at)) {
       return new Call.Moment(at, Covers.REGION);

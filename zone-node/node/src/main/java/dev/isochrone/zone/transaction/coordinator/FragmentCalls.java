@@ -24,8 +24,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends the calls of one fragment at the snapshot of a view, and notes what they have read, so that
- * the commit can validate it. Fragments and their outputs are only bytes here. Not thread-safe.
+ * Sends the calls of one fragment, a part of a query's plan that runs at the partitions. The calls
+ * read at the snapshot of a view, and this class notes what they have read, so that the commit can
+ * validate it. Fragments and their outputs are only bytes here. Not thread-safe.
  */
 public final class FragmentCalls {
   private final Transaction transaction;
@@ -91,6 +92,8 @@ public final class FragmentCalls {
     OriginPartition first = new OriginPartition(region, pieces.get(0).partition());
     Call.Compute.Scope scope =
         calls().isLocal(region) ? Call.Compute.Scope.ROUND : Call.Compute.Scope.ROUNDS;
+    // Digests let the commit validate the ranges. Reads of copies, lookups in other tables and
+    // reads above the limit of rows get none.
     boolean needsDigests =
         !job.readsCopies()
             && job.colocated().isEmpty()

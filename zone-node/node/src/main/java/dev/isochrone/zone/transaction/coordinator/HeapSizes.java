@@ -11,7 +11,7 @@ final class HeapSizes {
   /** A {@link BufferedWrite} in a list. */
   static final long WRITE = 56;
 
-  /** The places of a write in the arrays of {@link PackedWrites}, which may be half empty. */
+  /** The array elements of one write in {@link PackedWrites}, whose arrays may be half empty. */
   static final long PACKED_WRITE = 40;
 
   /** The entry of a written row in the order of tuples. */

@@ -42,11 +42,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row locks that leaders have granted to one transaction. It can give back the last ones, and
- * list all for a new leader. Thread-safe.
+ * The coordinator's record of the row locks that leaders have granted to one transaction. It sends
+ * the calls that take and release locks, and lists the locks for a new leader. Thread-safe.
+ *
+ * <p>Each new or stronger lock on a row is a <b>grant</b>. Grants are kept in order, and a
+ * <b>mark</b> is their number at some moment. So {@code ROLLBACK TO} can give back the grants after
+ * the mark of its savepoint: a row that went from SHARE to WRITE since then returns to SHARE. The
+ * {@code drop} methods change only this record; {@link #weaken} then tells the leaders.
  */
 final class HeldLocks {
-  /** A leader that has not answered by then is being replaced, and the next one collects. */
+  /**
+   * How long a call that gives locks back may take. A leader that has not answered by then is being
+   * replaced, and the next leader collects the remaining locks from this node.
+   */
   private static final Duration WEAKENING_MAX = Duration.ofSeconds(3);
 
   /**
@@ -61,16 +69,20 @@ final class HeldLocks {
   private final Calls calls;
   private final RoundTrips trips;
   private final NewLeaders leaders;
+  /** The partitions in which the transaction may have locks, and which the release must reach. */
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
 
   @GuardedBy("this") private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
 
   @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
 
-  /** The number of grants before those in {@link #grants}, which were stored. */
+  /** The number of earlier grants that have left {@link #grants} because they are stored locks. */
   @GuardedBy("this") private int storedGrants;
 
   private volatile boolean isReleased;
+  /**
+   * Checks that the transaction's locks that can expire are still valid; empty without such locks.
+   */
   private volatile Optional<Supplier<Optional<Refusal>>> lease = Optional.empty();
 
   HeldLocks(TransactionId id, Calls calls, RoundTrips trips, NewLeaders leaders) {
@@ -105,7 +117,10 @@ final class HeldLocks {
     return asked.isEmpty();
   }
 
-  /** An equal key: that of the row's lock if there is one, so that the heap has it only once. */
+  /**
+   * Returns the key object of the row's lock if there is one, and else the given key. Sharing the
+   * object keeps equal keys from being on the heap twice.
+   */
   synchronized StoredKey share(StoredKey key) {
     StoredKey locked = held.ceilingKey(key);
     return locked != null && locked.equals(key) ? locked : key;
@@ -126,7 +141,11 @@ final class HeldLocks {
     asked.remove(partition);
   }
 
-  /** Asks a leader once. Answers with {@link Reply.Locked} or {@link Reply.Waiting}. */
+  /**
+   * Asks a leader for the locks of one batch. Answers with {@link Reply.Locked}, or with {@link
+   * Reply.Waiting} after {@code patience}. It asks again only if a new leader has collected this
+   * node's locks during the call.
+   */
   Step<Reply> acquire(
       Routes.Batch batch, LockRequest request, Duration patience, TimeLimit deadline) {
     if (isReleased) {
@@ -159,8 +178,8 @@ final class HeldLocks {
   }
 
   /**
-   * Sends all requests at once, and each of them once. Returns the replies in which no row was
-   * skipped, in this order.
+   * Sends all requests at once, and waits for no lock. Returns only the replies in which no row was
+   * skipped, in the order of the requests.
    */
   Step<List<Reply.Locked>> tryAll(
       Map<LockRequest, List<Routes.Batch>> requests, TimeLimit deadline) {
@@ -175,7 +194,10 @@ final class HeldLocks {
                 .toList());
   }
 
-  /** Returns false if a new leader has collected since the call, and so may lack these locks. */
+  /**
+   * Records the locks that a reply grants. Records nothing and returns false if a new leader has
+   * collected since the call began, because that leader may lack these locks.
+   */
   private synchronized boolean note(
       Routes.Batch batch, RowLockMode mode, Reply.Locked reply, long collections) {
     if (collections != leaders.collections()) {
@@ -211,7 +233,10 @@ final class HeldLocks {
     return new TreeMap<>(Maps.transformValues(held, Held::mode));
   }
 
-  /** Forgets all locks, because they are stored, and returns their rows. Marks stay valid. */
+  /**
+   * Forgets all locks, because they have become stored locks, and returns their rows. Marks stay
+   * valid.
+   */
   synchronized SortedSet<StoredKey> dropStored() {
     SortedSet<StoredKey> dropped = new TreeSet<>(held.navigableKeySet());
     storedGrants = mark();
@@ -231,7 +256,7 @@ final class HeldLocks {
     return dropped;
   }
 
-  /** The same for some rows only. */
+  /** Forgets the grants after a mark, but only for the rows that match, and returns those rows. */
   synchronized SortedSet<StoredKey> dropSince(int mark, Predicate<StoredKey> isUnwanted) {
     SortedSet<StoredKey> dropped = new TreeSet<>();
     for (StoredKey key : grantsSince(mark)) {
@@ -242,7 +267,7 @@ final class HeldLocks {
     return dropped;
   }
 
-  /** Forgets the last grant of a row, and returns true, if it came after a mark. */
+  /** Forgets the last grant of a row if that came after a mark, and returns whether it did. */
   synchronized boolean dropLast(StoredKey key, int mark) {
     Held last = held.get(key);
     if (last == null || last.mark() < mark) {
@@ -252,7 +277,10 @@ final class HeldLocks {
     return true;
   }
 
-  /** Tells leaders what is left of these locks. If that fails, they last until the end. */
+  /**
+   * Tells the leaders which mode the transaction still holds on each of these rows, if any. It is
+   * never refused: if a call fails, the stronger locks last until the transaction ends.
+   */
   Step<Step.Ok> weaken(SortedSet<StoredKey> keys) {
     if (keys.isEmpty() || !calls.isOn(FormatFeature.LOCK_MODES)) {
       return Step.OK;
@@ -287,6 +315,7 @@ final class HeldLocks {
     return local.isEmpty() ? Step.OK : Step.all(local.stream());
   }
 
+  /** Reminds the other regions in which the transaction has locks; see {@code NewLeaders.visit}. */
   void visitLeaders() {
     asked.forEach(partition -> leaders.visit(partition.origin(), id));
   }

@@ -34,9 +34,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of a transaction that take or give back row locks. Each lock has a condition of
- * the commit beside it, which fails if the lock was lost and the row has changed. The rules of
- * {@link Transaction} for threads apply.
+ * The statements of a transaction that take or give back row locks, as for {@code UPDATE} or {@code
+ * SELECT FOR SHARE}. The rules of {@link Transaction} for threads apply.
+ *
+ * <p>Locks are only in the memory of leaders, and can get lost. So this class also records each
+ * locked row in {@link Reads}, as a condition of the commit. The commit then fails if the lock was
+ * lost and the row has changed. At READ COMMITTED, giving a lock back also drops its condition.
+ *
+ * <b>Parent</b> and <b>child</b> are the two rows of a foreign key. A new child locks its parent as
+ * KEY_SHARE. A transaction that removes a parent locks it as KEY_WRITE, and then searches for its
+ * children.
  */
 public final class Locking {
   /** What a statement locks, without its keys. */
@@ -53,7 +60,10 @@ public final class Locking {
   /** The answers of the statement's last {@link #lockAhead} for its parents. */
   private List<Reply.Locked> parentsAhead = List.of();
 
-  /** All former holders of the rows that it may remove have committed up to this time. */
+  /**
+   * The latest time at which the transaction has read a row under a KEY_WRITE lock. All former
+   * holders of such rows have committed by this time, so a search for children must not be earlier.
+   */
   private HlcTimestamp lockedAt = HlcTimestamp.MIN;
 
   Locking(Transaction transaction, Coordinator node, Statements statements, HeldLocks locks) {
@@ -80,8 +90,9 @@ public final class Locking {
   }
 
   /**
-   * Makes the commit depend on locks that can expire. It then takes two phases, and runs the check
-   * between them, when the next holder of those locks would wait for its rows.
+   * Makes the commit depend on locks that can expire. The commit then takes two phases, and runs
+   * the check between them. At that point its rows are prepared, so the next holder of those locks
+   * would wait for them.
    */
   public void requireLease(Supplier<Optional<Refusal>> check) {
     locks.requireLease(check);
@@ -101,6 +112,7 @@ public final class Locking {
     Optional.ofNullable(running).ifPresent(Acquisition::cancel);
   }
 
+  /** Locks rows and reads their newest versions, within a running statement. */
   Step<LockedRows> read(List<PlacedKey> keys, LockRequest request) throws RefusedException {
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
     distinct.keySet().removeIf(key -> isOwn(key, request.mode()));
@@ -117,7 +129,11 @@ public final class Locking {
         .then(replies -> remember(keys, distinct.keySet(), request, replies, mark));
   }
 
-  /** Whether the leader could tell nothing new about a row, because the transaction writes it. */
+  /**
+   * Whether a request for this row needs no call, because the transaction already holds a write
+   * lock that covers it, and knows the stored version: it has read and written the row, or has
+   * found the key unused and wants to write it.
+   */
   private boolean isOwn(StoredKey key, RowLockMode wanted) {
     RowLockMode held = locks.modeOf(key);
     if (!held.isWrite() || !RowLockMode.WRITE.covers(wanted) || wanted == RowLockMode.NONE) {
@@ -128,6 +144,7 @@ public final class Locking {
         : wanted == RowLockMode.WRITE && reads.wasNeverWritten(key);
   }
 
+  /** Whether the last {@link #lockAhead} has read all these rows, and they are still locked. */
   private boolean hasLockedAhead(Set<StoredKey> keys) {
     return !parentsAhead.isEmpty()
         && keys.stream().allMatch(key -> locks.modeOf(key) != RowLockMode.NONE)
@@ -140,8 +157,11 @@ public final class Locking {
 
   /**
    * Locks the keys of new rows and their parents in one round trip, so that the statement's later
-   * requests for them need none. It waits for nothing, and keeps no lock unless all keys are unused
-   * and all parents exist. The statement then meets each wait and error in its usual place.
+   * requests for these locks need no call. This is only a shortcut: it waits for no lock, and keeps
+   * none unless all keys are unused and all parents exist. Otherwise the statement meets each wait
+   * and error later, in its usual place.
+   *
+   * @param fresh the keys of the rows to insert
    */
   public CompletableFuture<Outcome<Step.Ok>> lockAhead(
       List<PlacedKey> fresh, List<PlacedKey> parents, TimeLimit deadline) {
@@ -174,6 +194,8 @@ public final class Locking {
         .orElse(refusal -> Step.done(List.of()))
         .then(replies -> {
           int count = ofWritten.size();
+          // The replies for the new keys come first, and then those for the parents. Give all locks
+          // back if a row was skipped, a new key is in use, or a parent is missing.
           if (replies.size() < count + ofShared.size()
               || countRows(replies.subList(0, count)) > 0
               || countRows(replies.subList(count, replies.size())) < shared.size()) {
@@ -196,7 +218,7 @@ public final class Locking {
         .count();
   }
 
-  /** Call it when a statement begins, which must see the parents as they are then. */
+  /** Call it when a statement begins, because that statement must read its parents anew. */
   public void forgetParentsAhead() {
     parentsAhead = List.of();
   }
@@ -207,6 +229,15 @@ public final class Locking {
     return acquisition.run().always(() -> running = null);
   }
 
+  /**
+   * Turns the leaders' replies into the statement's result and into conditions of the commit. At
+   * READ COMMITTED, the commit checks a row's version only for the mode SHARE or a stronger one,
+   * because weaker locks let others update the row.
+   *
+   * @param keys the rows to return
+   * @param asked the rows that the replies answer for
+   * @param mark the mark of the locks before the request
+   */
   private Step<LockedRows> remember(
       List<PlacedKey> keys,
       Set<StoredKey> asked,
@@ -248,6 +279,10 @@ public final class Locking {
         });
   }
 
+  /**
+   * Handles a row whose lock lets others update it. Above READ COMMITTED it counts as an unlocked
+   * read. At READ COMMITTED, a row that is held as KEY_SHARE must only still exist at the commit.
+   */
   private void onWeakLock(StoredKey key, @Nullable StoredRow row) {
     if (!transaction.isReadCommitted()) {
       reads.onUnlocked(key);
@@ -268,7 +303,7 @@ public final class Locking {
     return transaction.statement(() -> giveBack(locks.dropSince(mark)));
   }
 
-  /** The same for some rows only. */
+  /** Gives back the locks after a mark, but only those of the rows that match. */
   public CompletableFuture<Outcome<Step.Ok>> unlockSince(
       int mark, Predicate<StoredKey> isUnwanted) {
     return transaction.statement(() -> giveBack(locks.dropSince(mark, isUnwanted)));
@@ -285,6 +320,7 @@ public final class Locking {
     return transaction.statement(() -> giveBack(unwritten));
   }
 
+  /** Adjusts the commit's conditions to locks that were just dropped, and tells the leaders. */
   private Step<Step.Ok> giveBack(SortedSet<StoredKey> keys) {
     for (StoredKey key : keys) {
       RowLockMode left = locks.modeOf(key);
@@ -299,8 +335,9 @@ public final class Locking {
   }
 
   /**
-   * A snapshot with all children of rows that a transaction of READ COMMITTED holds as KEY_WRITE.
-   * Its commit fails with {@link Refusals#CHECKED} if they may have got further ones.
+   * Returns the view in which to search for the children of rows that a transaction of READ
+   * COMMITTED holds as KEY_WRITE. The view has all children that were committed before those locks.
+   * The commit fails with {@link Refusals#CHECKED} if a parent may have got another child since.
    */
   public Transaction.View searchChildren(List<PlacedKey> parents, TableSpec children) {
     parents.forEach(parent -> reads.parents().add(parent.stored(), lockedAt));
@@ -310,12 +347,12 @@ public final class Locking {
     return view;
   }
 
-  /** The number of its locks in memory. */
+  /** The number of the transaction's locks that are in memory, and not stored locks. */
   public long count() {
     return locks.count();
   }
 
-  /** Its locks in memory, with the modes in which they must be stored. */
+  /** The locks in memory, each with the mode that it needs as a stored lock. */
   public SortedMap<StoredKey, RowLockMode> toStore() throws RefusedException {
     Routes routes = node.calls().routes();
     SortedMap<StoredKey, RowLockMode> modes = locks.modes();
@@ -325,7 +362,7 @@ public final class Locking {
     return modes;
   }
 
-  /** Frees the memory of its locks and their conditions, once they are stored and validated. */
+  /** Frees the memory of the locks and their conditions, once they are stored and validated. */
   public CompletableFuture<Outcome<Step.Ok>> forgetStored() {
     return transaction.statement(() -> giveBack(locks.dropStored()));
   }
@@ -335,7 +372,10 @@ public final class Locking {
     reads.parents().clear();
   }
 
-  /** The rows that it holds as KEY_SHARE. A commit over regions fails if one has been updated. */
+  /**
+   * The rows that must still exist at the commit, such as parents that are held as KEY_SHARE,
+   * without index entries. A commit over regions also fails if one of them has been updated.
+   */
   public List<PlacedKey> needed() throws RefusedException {
     List<PlacedKey> keys = new ArrayList<>();
     for (StoredKey key : reads.needed().keySet()) {
@@ -345,7 +385,10 @@ public final class Locking {
     return keys;
   }
 
-  /** Lets the commit tell the next holders of these keys that their rows have moved. */
+  /**
+   * Notes keys from which an update has moved rows to other keys. The commit marks these writes, so
+   * that the next holder of such a key learns of the move.
+   */
   public void onKeysChanged(List<PlacedKey> former) {
     former.forEach(key -> statements.writes().formerKeys().add(key.stored()));
   }

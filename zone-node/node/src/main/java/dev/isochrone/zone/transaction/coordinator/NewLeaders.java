@@ -14,13 +14,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What a coordinator does so that new leaders can collect its locks ({@code LockRecovery}). A
- * former leader may still grant a lock after that, which the new one would not know. So a lock is
- * asked for again if a collection overtakes its answer, and for a while only from confirmed
- * leaders. Thread-safe.
+ * The coordinator's side of {@code LockRecovery}, in which a new leader collects the row locks of
+ * its slots from the coordinators. Thread-safe.
+ *
+ * <p>A former leader that has not noticed its replacement may still grant a lock after the
+ * collection, and the new leader would not know that lock. Two rules prevent this. A lock is asked
+ * for again if a collection happens between the request and its answer. And for five seconds after
+ * a collection, the time of <b>doubt</b>, a leader must confirm that it still leads before it
+ * answers.
  */
 final class NewLeaders {
-  /** A leader without a majority steps down sooner. */
+  /** Longer than a leader without a majority takes to step down. */
   private static final Duration DOUBT = Duration.ofSeconds(5);
 
   private static final Duration VISIT_INTERVAL = Duration.ofSeconds(1);
@@ -35,7 +39,7 @@ final class NewLeaders {
     this.doubt = calls.in(Duration.ZERO);
   }
 
-  /** Call it before reading the locks for the answer. */
+  /** Notes a collection. Call it before reading the locks for the new leader's answer. */
   void onCollection() {
     doubt = calls.in(DOUBT);
     collections.incrementAndGet();
@@ -49,7 +53,10 @@ final class NewLeaders {
     return !doubt.isExpired();
   }
 
-  /** Reminds the nodes of another region to ask this one. Call it while it has locks there. */
+  /**
+   * Tells all nodes of another region that this node has locks there, so that their new leaders
+   * collect from it. Call it regularly while such locks exist; it sends at most once a second.
+   */
   void visit(Origin region, TransactionId holder) {
     TimeLimit next = nextVisits.get(region);
     if (calls.isLocal(region)

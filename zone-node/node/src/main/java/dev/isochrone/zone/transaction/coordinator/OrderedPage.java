@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * One page of a client's {@link OrderedScan}. Its token has the last key, so the transaction keeps
- * nothing between pages.
+ * One page of a client's {@link OrderedScan}. The page's resume token has the last key, so the
+ * transaction keeps nothing between pages. The next page begins a new scan at that key, and leaves
+ * that key's row out.
  */
 public final class OrderedPage {
   /** Keeps the stack flat if many reads end at once without a row. */
@@ -41,7 +42,7 @@ public final class OrderedPage {
   /**
    * Checks the request, and reads nothing.
    *
-   * @param resume of the page before; empty for the first
+   * @param resume the token of the page before; empty for the first page
    * @param rowsWanted 0: as many as a statement may have
    */
   public OrderedPage(

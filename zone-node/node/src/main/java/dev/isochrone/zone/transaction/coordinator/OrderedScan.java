@@ -39,13 +39,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ranges of a table in the order of their keys. It needs {@code ORDERED_READS}. It holds
- * nothing open, and is not thread-safe.
+ * Reads ranges of a table in the order of their primary keys. Hashing spreads the rows over all
+ * partitions, so this is a merge of many sorted streams. It needs the format feature {@code
+ * ORDERED_READS}. It holds nothing open, and is not thread-safe.
  *
- * <p>Each range has a source for each of its partitions in each home, and one for the transaction's
- * writes. The sources queue by their next keys. When the first one has no rows left, a <b>round</b>
- * reads a page for all near the front that run low. Each round asks for more than the last. A
- * source stands for slots, so a split only divides it.
+ * <p>Each stream is an {@link OrderedSource}. A range has one source for each of its partitions in
+ * each home, and one for the transaction's own writes. The sources wait in a queue, ordered by
+ * their next keys, and the scan always takes a row from the first source.
+ *
+ * <p>When the first source has no buffered rows left, a <b>round</b> reads a page for every source
+ * near the front of the queue that runs low. Each round asks for more rows than the last, up to a
+ * limit. A source stands for slots and not for a partition, so a split only divides the source.
  */
 public final class OrderedScan {
   private static final int ROUND_SOURCES_MAX = 256;
@@ -57,8 +61,9 @@ public final class OrderedScan {
    * What to read.
    *
    * @param ranges disjoint
-   * @param skipped the number of leading key components that the order ignores; each prefix has
-   *     them
+   * @param skipped the number of leading key components that the order ignores. The prefix of each
+   * range must have at least so many. With 1, the ranges ('eu', ...) and ('us', ...) are merged by
+   * their second components
    * @param rowsExpected sizes the first round
    */
   public record Request(
@@ -75,7 +80,11 @@ public final class OrderedScan {
   private final Statements statements;
   private final Request request;
 
-  /** If a row is both stored and written, its write directly follows the stored version. */
+  /**
+   * The sources by their next keys. If a row is both stored and written by the transaction, the
+   * source of the write directly follows that of the stored version, so the merge sees the
+   * duplicate.
+   */
   private final NavigableSet<Queued> queue;
 
   private final Set<OriginPartition> partitions = new TreeSet<>();
@@ -161,6 +170,7 @@ public final class OrderedScan {
     return sources;
   }
 
+  /** Divides the sources among the partitions of this directory, and builds the queue anew. */
   private void route(List<OrderedSource> sources, Routes routes) throws RefusedException {
     List<OrderedSource> routed = new ArrayList<>();
     for (OrderedSource source : sources) {
@@ -206,7 +216,10 @@ public final class OrderedScan {
         });
   }
 
-  /** Hashes spread the rows, so a source rarely exceeds its share by three standard deviations. */
+  /**
+   * The rows to ask of each source in a round: an equal share, plus a margin. Hashes spread the
+   * rows, so a source rarely exceeds its share by three standard deviations.
+   */
   private int pageRows(int sources) {
     double share = (double) roundRows / sources;
     return Ints.min(
@@ -222,7 +235,10 @@ public final class OrderedScan {
         source.partition(), new Call.Scan(range, rowsMax, moment, request.direction(), bytesMax));
   }
 
-  /** Takes the rows that no unread one can precede. Blocks if writes are spilled. */
+  /**
+   * Takes rows from the queue until its first source needs a round, because an unread row could
+   * then come next, or until the answer is full. Blocks if writes are spilled.
+   */
   private List<Transaction.Row> merge() throws RefusedException {
     hasBegun = true;
     List<Transaction.Row> rows = new ArrayList<>();

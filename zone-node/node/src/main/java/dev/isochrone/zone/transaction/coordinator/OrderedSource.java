@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 
-/** Keys that an {@link OrderedScan} merges with others. They are of one range, and in order. */
+/**
+ * One sorted stream of keys that an {@link OrderedScan} merges with others. All its keys are of one
+ * range. Sources are immutable: {@code advance} returns the rest as a new source.
+ */
 sealed interface OrderedSource {
   /**
    * One of the scan's ranges.
@@ -38,7 +41,7 @@ sealed interface OrderedSource {
   /** The next key, or a bound that no further key precedes. Empty at the end. */
   Optional<StoredKey> head();
 
-  /** The rows that the transaction has written, including those that the view does not see. */
+  /** The keys that the transaction has written, including writes that the scan's view can't see. */
   record Written(Range range, StoredKeyRange keys, Optional<StoredKey> head)
       implements OrderedSource {
     static Written of(Range range, StoredKeyRange keys, WriteBuffer writes) {
@@ -102,6 +105,7 @@ sealed interface OrderedSource {
               < pageBytes;
     }
 
+    /** Adds a page that was read. After the last page, the unread range is empty. */
     Stored with(Reply.Rows page) {
       return new Stored(
           range,

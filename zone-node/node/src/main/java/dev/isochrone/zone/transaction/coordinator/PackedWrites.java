@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes to one table that nothing has read so far, packed into a few arrays. Not thread-safe. */
+/**
+ * Buffered writes to one table, packed into a few arrays to save memory. {@link WriteBuffer} keeps
+ * them in this form until a statement reads the table. Not thread-safe.
+ */
 final class PackedWrites {
   private final SortBuffer writes = new SortBuffer();
   private final List<BufferedWrite.Target> targets = new ArrayList<>();

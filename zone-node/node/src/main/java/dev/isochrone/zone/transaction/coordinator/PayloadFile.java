@@ -18,10 +18,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payloads of one transaction that have left the heap. Only the threads of the disk use the
- * file. Any thread may close it at any time.
+ * The temporary file for the payloads (encoded documents) that one transaction has spilled from the
+ * heap. Only threads of the {@code disk} executor read and write the file. Any thread may close it
+ * at any time.
  */
 final class PayloadFile {
+  /** One read of the file takes up to this much, so that neighboring payloads share a read. */
   private static final int WINDOW_BYTES = 64 << 10;
 
   private final TemporaryFile.Factory files;
@@ -67,7 +69,7 @@ final class PayloadFile {
       if (write.position + write.payloadBytes() > start + window.length()) {
         requireOpen();
         start = write.position;
-        // A full disk may have refused what follows the last write.
+        // The read ends with the last write, because a full disk may have refused what follows.
         BufferedWrite last = writes.get(writes.size() - 1);
         int length = (int) Math.min(WINDOW_BYTES, last.position + last.payloadBytes() - start);
         window = requireNonNull(file).read(start, Math.max(length, write.payloadBytes()));
@@ -86,7 +88,8 @@ final class PayloadFile {
   /**
    * Moves payloads from the heap to the file. A refusal changes no write.
    *
-   * @param kept all writes that are still needed. If most of the file is not, a new one replaces it
+   * @param kept all writes that are still needed. If they take less than half of the file, a new
+   * file with only these writes replaces it
    */
   Step<Step.Ok> spill(List<BufferedWrite> kept) {
     isUsed = true;

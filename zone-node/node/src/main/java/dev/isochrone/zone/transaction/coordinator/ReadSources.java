@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The regions in which a transaction has read. No failover may keep its writes, and revert what it
- * has read. Not thread-safe.
+ * The regions in which a transaction has read, each with the time of the newest version that it has
+ * read there. A failover must never keep the transaction's writes while it reverts what the
+ * transaction has read. Not thread-safe.
  *
  * <pre>
  *   it has read in a region that   the commit
@@ -33,15 +34,16 @@ import java.util.concurrent.ConcurrentMap;
  *   has been failed over since     fails, unless the cut has kept what it has read
  * </pre>
  *
- * For example, a transaction copies a new payment in us-east into a shipment in eu-west. It commits
- * once the standby of us-east has the payment. A commit that waives the standbys skips all this.
+ * <p>For example, a transaction copies a new payment in us-east into a shipment in eu-west. It
+ * commits once the standby of us-east has the payment. A commit that waives the standbys skips all
+ * this.
  */
 final class ReadSources {
   private final Calls calls;
   private final RoundTrips trips;
   private final ConcurrentMap<Origin, HlcTimestamp> promised;
 
-  /** That of the directory before its first read. */
+  /** The home version before the transaction's first read. Only later cuts can revert its reads. */
   private int homeVersion;
 
   /** By region, the time from which on its rows were as they were read. */
@@ -90,7 +92,10 @@ final class ReadSources {
     return awaitStandbys(routes, unsafe, deadline);
   }
 
-  /** A cut at MAX keeps whatever the heirs have, which may be anything. */
+  /**
+   * Refuses a read that the cut has reverted, or may revert. A cut at MAX keeps whatever the heirs
+   * happen to have, so it proves nothing about the read.
+   */
   private static void requireKept(Cut cut, HlcTimestamp read) throws RefusedException {
     HlcTimestamp at = cut.at().orElseThrow(HomeRefusals.REVERTING::asException);
     if (read.isAfter(at) || at.equals(HlcTimestamp.MAX)) {

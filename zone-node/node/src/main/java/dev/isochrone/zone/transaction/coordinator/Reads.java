@@ -47,16 +47,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The reads of one transaction: it makes them, and remembers what they found. Not thread-safe.
+ * The reads at one snapshot of a transaction: this class sends them, and remembers what they found,
+ * so that the commit can validate it. At READ COMMITTED, each view has further {@code Reads} of its
+ * own. Not thread-safe.
  *
- * <p>All reads show the rows at one time, the <b>snapshot</b>. On first use, each partition names a
- * time that covers its acknowledged writes, and is read at that time or later. If a read finds a
- * version above the snapshot, the snapshot moves forward, unless earlier reads have changed by
- * then. That trusts no clock. Locked rows are not checked again before the commit, which fails if a
- * lock was lost.
+ * <p>All reads show the rows at one time, the <b>snapshot</b>. It comes from the leaders, and
+ * trusts no clock: on first use, each partition names a time that covers its acknowledged writes,
+ * and is read at that time or later. Asking for such times before a read is a <b>survey</b>. The
+ * first read without a lock <b>fixes</b> the snapshot.
  *
- * <p>A snapshot is <b>pinned</b> in a region once it covers the times of all slots there. No plain
- * read in that region moves it then, unless history is missing or rows have come from another home.
+ * <p>If a later read finds a version above the snapshot, the snapshot moves forward. For example, a
+ * transaction reads Ann's row at time 10, and then finds that Bob's row, in another partition, was
+ * written at 12. It asks whether Ann's row is the same at 12. If so, the snapshot becomes 12; if
+ * not, the read fails with a conflict. Locked rows are not checked again in this way. The commit
+ * checks them, and fails if a lock was lost and the row has changed.
+ *
+ * <p>A snapshot is <b>pinned</b> in a region once it covers the times of all slots there. No read
+ * without a lock in that region moves it then, unless history is missing or rows have come from
+ * another home.
  */
 final class Reads {
 
@@ -80,11 +88,12 @@ final class Reads {
   /** The rows that must still exist at the commit, with the versions that were found. */
   private final SortedMap<StoredKey, Version> needed = new TreeMap<>();
 
+  /** The rows that were read, and that no lock protects. Moving the snapshot checks them again. */
   private final SortedSet<StoredKey> unlocked = new TreeSet<>();
   private final List<ScannedRange> ranges = new ArrayList<>();
   private final Map<Origin, FirstTimes> firstTimes = new TreeMap<>();
 
-  /** The regions in which it has tried to pin the snapshot. */
+  /** The regions in which {@code pin} has tried to pin the snapshot. */
   private final Set<Origin> surveyed = new HashSet<>();
 
   private final Set<Origin> contended;
@@ -93,15 +102,17 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
+  /** False if reads are not remembered; see {@code untracked}. */
   private boolean isTracked = true;
   private boolean isLeased;
   private Predicate<Refusal> isFinal = any -> false;
 
   /**
-   * The snapshot is at least {@code notBefore}.
+   * Begins without reads, at a snapshot of at least {@code notBefore}.
    *
-   * @param sources those of all views of the transaction
-   * @param contended regions in which the first read pins it. If it fails to move, it adds its own
+   * @param sources shared by all views of the transaction
+   * @param contended the regions in which the first read pins the snapshot; shared, too. If this
+   * snapshot fails to move, it adds the regions that it has read
    */
   Reads(
       Calls calls,
@@ -142,14 +153,16 @@ final class Reads {
     return snapshot;
   }
 
-  /** The time from which on all rows were as they were read. */
+  /**
+   * The earliest time as of which all rows are as they were read: that of the newest version found.
+   */
   HlcTimestamp latest() {
     return latest;
   }
 
   /**
-   * The rows that were read. Above the limit they are not remembered, so the transaction can only
-   * read.
+   * The number of rows that were read. Rows above the limit of a transaction are not remembered, so
+   * the transaction can then only read.
    */
   long count() {
     return count;
@@ -178,7 +191,11 @@ final class Reads {
     }
   }
 
-  /** Runs a get, and keeps of its new rows only that they exist. Entries keep their versions. */
+  /**
+   * Runs a get whose rows need only still exist at the commit. The rows that it finds for the first
+   * time move from {@code rows} to {@code needed}. Index entries stay, so the commit checks their
+   * versions.
+   */
   Step<List<Transaction.Row>> locate(List<PlacedKey> keys, Step.Start<List<Transaction.Row>> get) {
     List<Boolean> isNew =
         keys.stream()
@@ -196,7 +213,7 @@ final class Reads {
         });
   }
 
-  /** The rows that must exist, but were not read. */
+  /** The rows of which the commit needs only that they still exist, with the versions found. */
   Map<StoredKey, Version> needed() {
     return needed;
   }
@@ -237,6 +254,7 @@ final class Reads {
     version.filter(any -> isNeeded).ifPresent(found -> expectPresent(key, found));
   }
 
+  /** Lets leaders confirm first reads by their leases, instead of asking a majority. */
   void trustLeases() {
     isLeased = calls.isOn(FormatFeature.LEASED_SNAPSHOTS);
   }
@@ -280,8 +298,8 @@ final class Reads {
    * Reads the first rows of several ranges at once. Partitions of one log need no survey: the first
    * reply names their time, and they are asked again only if a write came between the replies.
    *
-   * @param partitions all that the scan will read
-   * @param scansAt the calls of {@link Call.Scan} for a time
+   * @param partitions all partitions that the scan will read
+   * @param scansAt builds the calls of {@link Call.Scan} for a time
    */
   Step<List<Reply.Rows>> scanAll(
       Set<OriginPartition> partitions,
@@ -293,6 +311,7 @@ final class Reads {
         .then(first -> {
           HlcTimestamp at = timeFor(partitions);
           List<RoundTrips.Request> scans = scansAt.apply(at);
+          // A page does not hold at the common time if it was read earlier, or has a later version.
           boolean isMixed =
               first.stream().anyMatch(page -> at.isAfter(page.at()) || page.since().isAfter(at));
           return (isMixed ? read(scans, deadline) : Step.done(first))
@@ -315,8 +334,9 @@ final class Reads {
   }
 
   /**
-   * The time at which to read these partitions. If they are several, it first asks one partition of
-   * each log, so that no answer is above the snapshot.
+   * The time at which to read these partitions. If there are several, it first asks one partition
+   * of each log for its time, so that no answer is above the returned time. A snapshot that is not
+   * fixed yet is first pinned in the contended regions.
    */
   Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
     if (!isFixed() && !surveyed.containsAll(contended)) {
@@ -330,7 +350,7 @@ final class Reads {
         .map(any -> timeFor(partitions));
   }
 
-  /** The regions that it has asked. */
+  /** The regions that this snapshot has asked. */
   Set<Origin> regions() {
     return firstTimes.keySet();
   }
@@ -424,7 +444,8 @@ final class Reads {
   }
 
   /**
-   * Notes the rows that a fragment has read. Without their digests, they can't be checked again.
+   * Notes the ranges that a fragment has read. A reply without digests can't be checked again, so
+   * it counts as more rows than the limit allows.
    */
   Step<?> remember(Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
     timesOf(region).add(reply.confirmed(), reply.at());
@@ -443,8 +464,8 @@ final class Reads {
   }
 
   /**
-   * Begins where a {@link DirectSnapshot} has ended, at the earliest time for which its reads hold.
-   * Add those next.
+   * Takes over the snapshot of a {@link DirectSnapshot}, at the earliest time for which its reads
+   * hold. The caller then adds those reads with {@code addRows} and {@code addPage}.
    */
   void continueAfter(Origin region, Reply.Rows ofLeader, HlcTimestamp since) {
     timesOf(region).add(ofLeader.confirmed(), ofLeader.at());
@@ -471,16 +492,17 @@ final class Reads {
     bytes += ROW_BYTES + range.keys().from().length() + range.keys().to().length();
   }
 
-  /** The first read without a lock fixes the snapshot. */
+  /** Takes the time of a read as the snapshot, unless an earlier read has fixed the snapshot. */
   private void adopt(HlcTimestamp readAt) {
     snapshot = isFixed() ? snapshot : readAt;
   }
 
-  /** Whether it has read without locks. */
+  /** Whether there are reads without locks, so that moving the snapshot needs a check. */
   boolean isFixed() {
     return !unlocked.isEmpty() || !ranges.isEmpty() || count > TransactionLimits.ROWS_MAX;
   }
 
+  /** Adds rows to the count, and returns whether they should be remembered. */
   private boolean hasRoomFor(long more) {
     count += isTracked ? more : 0;
     return isTracked && count <= TransactionLimits.ROWS_MAX;
@@ -496,6 +518,7 @@ final class Reads {
     replies.forEach(reply -> reply.rows().forEach(row -> found.put(row.key(), row.row())));
     for (StoredKey key : keys) {
       Optional<Version> version = Optional.ofNullable(found.get(key)).map(StoredRow::version);
+      // Fails if the row has another version than at its first read, or is needed and has vanished.
       if (rows.containsKey(key) ? !rows.get(key).equals(version) : isGone(key, found)) {
         throw Refusals.CHANGED.asException();
       } else if (!rows.containsKey(key) && hasRoomFor(needed.containsKey(key) ? 0 : 1)) {
@@ -525,7 +548,10 @@ final class Reads {
         .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
   }
 
-  /** Moves the snapshot to a time from which on a plain read holds, too. */
+  /**
+   * Moves the snapshot forward if a read without locks has found a later version. If that fails
+   * although the snapshot is pinned everywhere, the refusal says that the snapshot is too old.
+   */
   private Step<?> cover(HlcTimestamp since, TimeLimit deadline) {
     latest = latest.max(since);
     return latest.isAfter(snapshot) && regions().stream().allMatch(this::isPinned)
@@ -533,7 +559,10 @@ final class Reads {
         : moveTo(latest, deadline);
   }
 
-  /** Refused with a conflict unless all earlier reads hold at that time. */
+  /**
+   * Moves the snapshot forward to this time. Refused with a conflict unless all earlier reads
+   * without locks would find the same at that time.
+   */
   private Step<?> moveTo(HlcTimestamp time, TimeLimit deadline) {
     boolean isCovered = !time.isAfter(snapshot) || !isFixed();
     snapshot = snapshot.max(time);
@@ -572,15 +601,17 @@ final class Reads {
         });
   }
 
-  /** Divides its ranges, so that each lies in one partition again. */
+  /** Divides the scanned ranges after a split, so that each lies in one partition again. */
   Step<?> followSplits(TimeLimit deadline) {
     return new SplitRanges(calls, trips, deadline).divide(ranges);
   }
 
+  /** Whether a split has spread a scanned range over several partitions. */
   boolean hasCutRanges() {
     return ranges.stream().anyMatch(range -> range.isCut(calls.routes()));
   }
 
+  /** The calls that confirm these rows and all scanned ranges at the present snapshot. */
   private List<RoundTrips.Request> rechecks(SortedSet<StoredKey> keys) throws RefusedException {
     Routes routes = calls.routes();
     List<RoundTrips.Request> rechecks = new ArrayList<>();

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Asks all logs of regions for their times. */
+/**
+ * Asks the leaders of all slots of a region, for example for times that cover their acknowledged
+ * writes. Partitions that share a Raft log have one time, so one request for each log suffices.
+ */
 record RegionSurvey(Calls calls, RoundTrips trips) {
   /** Enough for an election. The caller may never need the log that is silent. */
   private static final Duration TIME_MAX = Duration.ofSeconds(3);
@@ -27,7 +30,10 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   private static final Call NO_ROWS =
       new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING), HlcTimestamp.MIN);
 
-  /** The replies for all slots of each region, in this order; none if some are missing. */
+  /**
+   * For each region, in this order, replies that cover all its slots. A region's list is empty if
+   * some slots have not answered in time.
+   */
   Step<List<List<Reply.Rows>>> ask(List<Origin> regions) {
     TimeLimit deadline = calls.in(TIME_MAX);
     return trips.together(

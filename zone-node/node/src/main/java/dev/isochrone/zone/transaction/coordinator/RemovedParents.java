@@ -11,9 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The rows that a transaction removes after it has looked for their children. The commit of a new
- * child checks its parent, so this commit only asks whether a parent was checked after the search.
- * The children of other parents may come and go. Not thread-safe.
+ * The parent rows of foreign keys that a transaction removes, each with the time at which the
+ * transaction has searched for its children. Not thread-safe.
+ *
+ * <p>A child that appears after the search would be an orphan. But the commit of every new child
+ * checks that its parent exists, and replicas note the times of such checks. So the removing commit
+ * only asks whether one of its parents was checked after the search. It validates no range, and the
+ * children of other parents may come and go.
  */
 final class RemovedParents {
   /** The state of a table of children. A patch adds children without a check of their parents. */
@@ -22,7 +26,7 @@ final class RemovedParents {
   private final Map<StoredKey, HlcTimestamp> searchedAt = new HashMap<>();
   private final Map<Integer, Searched> childTables = new HashMap<>();
 
-  /** The earliest search counts, because each foreign key has its own. */
+  /** Notes a search. Each foreign key has its own search, and the earliest one counts. */
   void add(StoredKey parent, HlcTimestamp at) {
     searchedAt.putIfAbsent(parent, at);
   }
@@ -46,6 +50,7 @@ final class RemovedParents {
     childTables.clear();
   }
 
+  /** Refuses the commit if a table of children has moved or got a patch since the search. */
   void checkChildren(Routes routes) throws RefusedException {
     for (Map.Entry<Integer, Searched> searched : childTables.entrySet()) {
       TableSpec table = routes.table(searched.getKey());

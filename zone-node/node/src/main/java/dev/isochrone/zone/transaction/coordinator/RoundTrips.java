@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the calls of one transaction, and counts the round trips between regions that follow one
- * another. Calls that are sent together count once. Thread-safe.
+ * Sends the calls of one transaction, and counts how many round trips to other regions it has made
+ * one after the other. Calls that are sent together count as one round trip. Thread-safe.
  */
 final class RoundTrips {
   record Request(OriginPartition to, Call call) {}
@@ -23,7 +23,7 @@ final class RoundTrips {
   private final Calls calls;
   private final AtomicInteger count = new AtomicInteger();
 
-  /** The round trip of the steps that {@link #together} is starting; else 0. */
+  /** The number of the round trip whose calls {@link #together} is starting; else 0. */
   private final AtomicInteger starting = new AtomicInteger();
 
   private volatile @Nullable ReplyListener listener;

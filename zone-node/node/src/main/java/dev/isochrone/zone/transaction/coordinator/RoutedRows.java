@@ -21,15 +21,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sorts rows of one table into blocks for their partitions, by one directory. Not thread-safe. */
+/**
+ * Sorts the bulk rows of one table into blocks, each for one partition of one home. All rows are
+ * routed by the same directory. Not thread-safe.
+ */
 final class RoutedRows {
 
   /** A block ends with the row that reaches this size, so it fits into a log entry. */
   private static final int BLOCK_BYTES = 256 << 10;
 
   /**
-   * Among many rows, such a gap between slots divides two buckets of an index. A block with both
-   * would span the blocks of other buckets, and so could not be appended.
+   * Among at least {@code MANY_ROWS} rows, a gap of so many slots separates two buckets of an
+   * index, and ends the block. A block with both buckets would span the key ranges of other
+   * buckets' blocks, so a replica could not append it whole.
    */
   private static final int SLOT_GAP = 256;
 
@@ -52,7 +56,7 @@ final class RoutedRows {
     this.writtenBy = writtenBy;
   }
 
-  /** Divides a block by another directory. */
+  /** Routes the rows of a block anew by another directory, which can give several blocks. */
   static List<Routed> again(Routes routes, RowBlock block, Region writer) throws RefusedException {
     RoutedRows rows = new RoutedRows(routes, block.firstKey().tableId(), writer, block.writtenBy());
     for (Mutation row : block) {
@@ -83,6 +87,10 @@ final class RoutedRows {
     return blocks;
   }
 
+  /**
+   * Sorts the rows of one home, and ends a block at its size limits, at another partition, and at a
+   * large gap of slots.
+   */
   private void divide(Home home, List<RowBlock.Row> rows, List<Routed> blocks) {
     rows.sort(Comparator.comparing(RowBlock.Row::key));
     RegionEntry region = routes.region(home.region());

@@ -27,11 +27,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Where the scan of a transaction stands. It visits the homes of the range by their origins, and in
- * each the slots in their order. Pure.
+ * The position of a transaction's paged scan, decoded from its resume token. The scan visits the
+ * homes of the range in the order of their origins, and within each home the slots in ascending
+ * order. Pure.
  *
- * @param homes all that the scan visits, in this order
- * @param segment the rest of the range in the partition of the slot
+ * @param homes all homes that the scan visits, in this order
+ * @param home the home that the scan reads now
+ * @param slot the slot at which the scan continues
+ * @param segment the rest of the range in the partition of that slot
  */
 record ScanCursor(
     RangeLocation location,
@@ -42,7 +45,7 @@ record ScanCursor(
     ScanSegment segment) {
   private static final int FORMAT = 1;
 
-  /** The cursor of a resume token; without one, that at the beginning. */
+  /** The cursor of a resume token. An empty token gives the cursor at the beginning of the scan. */
   static ScanCursor of(Routes routes, TableSpec table, ScanRange range, Bytes resume, Region reader)
       throws RefusedException {
     RangeLocation location = RangePlacement.place(routes.directory(), table, range).orThrow();

@@ -15,7 +15,11 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.Optional;
 
 /**
- * A range that a transaction has scanned in a region.
+ * A range that a transaction has scanned in one partition of a region, with the digest by which the
+ * commit validates it.
+ *
+ * <p>Most ranges are by slot: their keys are contiguous in the store. A range <b>by tuple</b> is in
+ * the order of primary keys, and has rows of all the slots that it names.
  *
  * @param first the slot at which the range begins
  */
@@ -31,7 +35,7 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     return new OriginPartition(region, segment.orElseThrow().partition());
   }
 
-  /** Empty if the region is gone. */
+  /** The part of the range in the partition of its first slot; empty if the region is gone. */
   Optional<ScanSegment> firstSegment(Routes routes) {
     return routes.directory().origin(region).map(entry -> firstSegment(entry.layout()));
   }
@@ -46,12 +50,13 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
         all.partition(), keys, all.next().filter(read.range().slots()::contains));
   }
 
+  /** Whether this segment is the whole range. */
   private boolean isWithin(ScanSegment segment) {
     StoredKeyRange keys = read.range().keys();
     return keys.isByTuple() ? segment.next().isEmpty() : segment.keys().equals(keys);
   }
 
-  /** Whether a split has given it to several partitions. */
+  /** Whether a split has spread the range over several partitions. */
   boolean isCut(Routes routes) {
     return firstSegment(routes).filter(segment -> !isWithin(segment)).isPresent();
   }
@@ -60,7 +65,7 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     return new ScannedRange(region, from, new Call.RangeRead(read.range().withKeys(keys), digest));
   }
 
-  /** Some slots of a range by tuple, which have yet to be read. */
+  /** The part of a range by tuple in some of its slots. It has no digest until it is read. */
   ScannedRange part(int firstSlot, int lastSlot) {
     var range =
         new Call.Range(
@@ -68,7 +73,9 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     return new ScannedRange(region, new Slot(firstSlot), new Call.RangeRead(range, Digest.ZERO));
   }
 
-  /** The same read, for leaders with the directory of these routes. */
+  /**
+   * The same read with the present version of the homes, which the leader compares with its own.
+   */
   Call.RangeRead restated(Routes routes) {
     return new Call.RangeRead(
         new Call.Range(read.range().keys(), routes.homes(), read.range().slots()), read.digest());

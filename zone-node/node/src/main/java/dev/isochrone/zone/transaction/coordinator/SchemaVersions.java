@@ -13,15 +13,19 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of the tables on which a transaction's writes depend. SQL enforces a definition on
- * the coordinator, so no commit may use one that has changed in a way that concerns it. Not
- * thread-safe.
+ * The table definitions on which a transaction depends. SQL enforces constraints and writes index
+ * entries on the coordinator, by the definition that it knew then. So the commit must fail if a
+ * definition has changed since in a way that concerns the transaction, for example by a new index
+ * on a table that it writes. Not thread-safe.
  */
 final class SchemaVersions {
   static final Refusal CHANGED =
       Refusals.conflict("the definition of a table has changed during the transaction");
 
-  /** The earliest versions of a table that the transaction has written and read. */
+  /**
+   * The earliest definitions of a table by which the transaction has written and read. The two
+   * tests get that definition and the present one, and say whether the change is harmless.
+   */
   private static final class Use {
     @Nullable TableSpec written;
     @Nullable TableSpec read;
@@ -36,19 +40,25 @@ final class SchemaVersions {
 
   private final Map<Integer, Use> byTable = new LinkedHashMap<>();
 
-  /** Adds a table of which only the comments may change. */
+  /** Adds a written table, in whose definition only the comments may change. */
   void add(TableSpec table) {
     Use use = byTable.computeIfAbsent(table.id(), id -> new Use());
     use.written = earlier(use.written, table);
   }
 
-  /** The same, but it may change as far as this test of its former and present version allows. */
+  /**
+   * Adds a written table that may change as far as the test of its former and present version
+   * allows.
+   */
   void add(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsWrites) {
     add(table);
     Objects.requireNonNull(byTable.get(table.id())).keepsWrites = keepsWrites;
   }
 
-  /** Adds a table that may change as far as the test of its former and present version allows. */
+  /**
+   * Adds a table that was read, and that may change as far as the test of its former and present
+   * version allows.
+   */
   void addRead(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
     Use use = byTable.computeIfAbsent(table.id(), id -> new Use());
     use.read = earlier(use.read, table);
@@ -71,12 +81,15 @@ final class SchemaVersions {
     return byTable.size();
   }
 
-  /** Forgets the tables that were added after the first ones. */
+  /** Keeps the first {@code count} tables that were added, and forgets the others. */
   void keepFirst(int count) {
     byTable.keySet().stream().skip(count).toList().forEach(byTable::remove);
   }
 
-  /** A table without a definition only gains columns, which earlier writes need not know. */
+  /**
+   * Refuses the commit if a definition has changed too much. Tables without a definition from SQL
+   * pass, because they only gain columns, which earlier writes need not know.
+   */
   void check(Routes routes) throws RefusedException {
     for (Map.Entry<Integer, Use> used : byTable.entrySet()) {
       TableSpec table = routes.table(used.getKey());

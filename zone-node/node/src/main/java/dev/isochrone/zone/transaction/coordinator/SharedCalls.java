@@ -9,8 +9,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 
 /**
- * Lets callers with equal questions share a call. Each gets the answer of a call that began after
- * its question: if one is under way, it waits for the next. Thread-safe; never blocks.
+ * Lets callers with equal questions share one call, such as a request for a leader's time. Each
+ * caller gets the answer of a call that began after it asked, so the answer is never outdated.
+ * Callers that arrive during a call therefore wait for it to end, and then share the next call.
+ * Thread-safe; never blocks.
  */
 final class SharedCalls<Q, A> {
   private final Function<Q, CompletableFuture<A>> call;
@@ -40,7 +42,11 @@ final class SharedCalls<Q, A> {
     WaitingThread.withhold(() -> await(question, call.apply(question), callers));
   }
 
-  /** A call that has already ended gets no queue. Otherwise its thread could send calls forever. */
+  /**
+   * Answers the callers when their call ends, and sends the next call for those who have queued
+   * meanwhile. A call that has already ended gets no queue, or this thread could send calls for
+   * others forever.
+   */
   private void await(Q question, CompletableFuture<A> sent, List<CompletableFuture<A>> callers) {
     boolean hasQueue = !sent.isDone() && waiting.putIfAbsent(question, new ArrayList<>()) == null;
     var _ =

@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Divides the scanned ranges that a split has cut, so that each part has one leader to validate it.
- * It reads the parts again. If no row has changed, their digests add up to that of the whole.
+ * Divides the scanned ranges that a split has spread over several partitions, so that each part has
+ * one leader to validate it. It reads the parts again. If no row has changed, their digests add up
+ * to the digest of the whole range; otherwise the transaction has a conflict.
  */
 record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
-  /** Replaces the cut ranges in this list. */
+  /** Replaces each such range in this list by its parts. */
   Step<?> divide(List<ScannedRange> ranges) {
     Routes routes = calls.routes();
     Step<?> previous = Step.OK;
@@ -94,6 +95,8 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
           StoredKeyRange covered = page.covered(segment.keys(), ScanDirection.ASCENDING);
           StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
           parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
+          // The rest begins in the slot of the last row if the page was full, and else in the next
+          // partition. A range by tuple keeps its slots.
           return page
               .cutAfter()
               .flatMap(last -> rest.isByTuple() ? Optional.of(range.first()) : last.slot())

@@ -47,7 +47,10 @@ public final class Staging {
     this.calls = statements.calls();
   }
 
-  /** The present of closed tables, with the transaction's writes. Its reads count for no limit. */
+  /**
+   * A view for tables that are closed to other writers: their newest rows, with the transaction's
+   * writes. Its reads are not remembered, and count against no limit.
+   */
   public Transaction.View closedView() {
     return new Transaction.View(statements.with(Reads.untracked(calls, trips)));
   }
@@ -87,8 +90,8 @@ public final class Staging {
   }
 
   /**
-   * Checks the conditions of a commit, except for the children of removed rows. The result lasts
-   * only for closed tables.
+   * Checks now what an ordinary commit would check: limits, definitions and reads, but not the
+   * children of removed rows. The result stays true only for closed tables.
    */
   public CompletableFuture<Outcome<Step.Ok>> validate(TimeLimit deadline) {
     return transaction.statement(() ->
@@ -102,7 +105,7 @@ public final class Staging {
             }));
   }
 
-  /** Waits until no failover can lose what it has read in tables that were open. */
+  /** Waits until no failover can lose what the transaction has read in tables that were open. */
   public CompletableFuture<Outcome<Step.Ok>> awaitStandbys(TimeLimit deadline) {
     ReadSources sources = statements.reads().sources();
     return transaction.statement(() ->
@@ -112,6 +115,7 @@ public final class Staging {
             () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
   }
 
+  /** Refuses unless all rows that the commit needs still exist. */
   private Step<Step.Ok> findNeeded(TimeLimit deadline) {
     Reads present = Reads.untracked(calls, trips);
     Step<Step.Ok> previous = Step.OK;
@@ -122,6 +126,7 @@ public final class Staging {
     return previous;
   }
 
+  /** Checks some of the needed rows, and halves the request if the answer would be too large. */
   private Step<Step.Ok> find(Reads present, List<StoredKey> keys, TimeLimit deadline)
       throws RefusedException {
     SortedMap<StoredKey, PlacedKey> placed = new TreeMap<>();
@@ -143,6 +148,7 @@ public final class Staging {
                     : Step.refused(refusal));
   }
 
+  /** Whether a needed row still exists. An index entry must also have kept its version. */
   private boolean isKept(PlacedKey key, @Nullable StoredRow row) {
     return row != null
         && !RecordCodec.isTombstone(row.record())

@@ -53,10 +53,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the names and documents of a transaction's statements into stored keys and records, and
- * back. Its own writes hide what it reads. Not thread-safe.
+ * The translation between a transaction's statements and the store, for one view: it turns table
+ * names, keys and documents into stored keys and records, and back. It also checks that this node
+ * may use the table and see its rows. Where the transaction has written a row, reads return that
+ * write instead of the stored version. Not thread-safe.
  *
- * @param mark its reads see the writes with lower numbers
+ * @param caller the region that fills empty region columns
+ * @param mark reads see only the transaction's writes with lower numbers
  */
 record Statements(
     Gateway gateway,
@@ -79,7 +82,7 @@ record Statements(
     return writes.find(key, mark);
   }
 
-  /** A table that transactions of this node may use. */
+  /** Finds a table by name, and refuses it unless transactions of this node may use it. */
   TableSpec table(TableName name) throws RefusedException {
     return table(gateway.directory(), name);
   }
@@ -90,7 +93,7 @@ record Statements(
         TableLookup.findAny(directory, gateway.localRegion(), name, Optional.empty()).orThrow());
   }
 
-  /** The same for the present state of a table that the caller has found earlier. */
+  /** The present state of a table that the caller has found earlier, with the same checks. */
   TableSpec current(TableSpec known) throws RefusedException {
     Directory directory = gateway.directory();
     Checks.require(TableLookup.checkNotRemoved(directory, gateway.localRegion()));
@@ -99,6 +102,9 @@ record Statements(
     return usable(directory, live.orElseThrow(Refusals.TABLE_GONE::asException));
   }
 
+  /**
+   * Refuses a table that this transaction can't use, and keeps the snapshot after its last load.
+   */
   private TableSpec usable(Directory directory, TableSpec table) throws RefusedException {
     TableName name = table.name();
     if (table.isHidden()) {
@@ -134,8 +140,8 @@ record Statements(
   }
 
   /**
-   * Makes the checks of {@link #place} for keys that the caller has placed, once for each run of a
-   * table and home.
+   * Makes the checks of {@link #place} for keys that the caller has placed. Consecutive keys of the
+   * same table and home share one check.
    */
   void admit(List<PlacedKey> keys) throws RefusedException {
     Routes routes = calls.routes();
@@ -151,7 +157,10 @@ record Statements(
     }
   }
 
-  /** Sends the caller to a home whose rows must not pass through this region. */
+  /**
+   * Refuses if the rows of this home must not pass through this region. The refusal names a node of
+   * the home, to which the caller should turn.
+   */
   private void requireResident(TableSpec table, Region home) throws RefusedException {
     Optional<Refusal> outside =
         RowRouter.checkResidency(
@@ -162,7 +171,10 @@ record Statements(
     }
   }
 
-  /** The table of a scan by gRPC, whose caller would take the rows of one domain for all. */
+  /**
+   * Finds the table of a scan by gRPC. With residency by home, it refuses a range that may span
+   * several domains, because the caller would mistake the rows of one domain for all rows.
+   */
   TableSpec scannedWhole(TableName name, ScanRange range) throws RefusedException {
     TableSpec table = table(name);
     if (table.placement().isResidentByHome()
@@ -266,6 +278,10 @@ record Statements(
             scanned -> writes.payloads().reading(() -> Step.done(page(cursor, scanned, rowsMax))));
   }
 
+  /**
+   * Merges the stored rows of a page with the transaction's own writes in the same range and home,
+   * drops deleted rows, and ends the page at its limits.
+   */
   Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
       throws RefusedException {
     Map<StoredKey, StoredRow> found = Maps.newLinkedHashMapWithExpectedSize(scanned.rows().size());

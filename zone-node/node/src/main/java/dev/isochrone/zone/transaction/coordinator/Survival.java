@@ -30,8 +30,10 @@ import java.util.function.Supplier;
  * Keeps the promise of {@code survive = 'region'}: a commit that writes such a table is
  * acknowledged only when no failover would lose it. Never blocks.
  *
- * <p>A commit without intents waits until its region's standbys have resolved its time. It waits
- * after it has applied, because a prepare would hold back that very time.
+ * <p>A commit over regions has usually left its writes with the standbys before it committed, as
+ * intents. Any other commit waits until its region's standbys have resolved its time, that is, have
+ * all versions up to it. It waits after it has applied, because while it is prepared it holds the
+ * resolved timestamp below that time.
  *
  * @param limit gives the end of a wait that begins now
  * @param mayRepeat false once the caller has given up
@@ -45,7 +47,7 @@ record Survival(
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
 
   /**
-   * Whether a commit writes such a table.
+   * Whether a commit writes a table with {@code survive = 'region'}.
    *
    * @throws RefusedException no other region may inherit one of its rows
    */
@@ -66,8 +68,8 @@ record Survival(
   }
 
   /**
-   * Waits until the standbys have what each partition has written at these times. A commit that has
-   * left intents for all its writes need not.
+   * Waits until the standbys have what each partition has written at these times. It returns at
+   * once if the commit writes no such table, or has left intents for all its writes.
    */
   Step<?> await(CommitPlan plan, Map<OriginPartition, HlcTimestamp> stamps) {
     if (!plan.mustSurvive() || plan.hasAllIntents()) {
@@ -84,8 +86,10 @@ record Survival(
   }
 
   /**
-   * A cut is as early as the slowest partition of the region, so the call makes each log close the
-   * time at once. The log whose batch arrives last hears that all have arrived, and answers first.
+   * Sends the wait to every log of a region, and ends with the first success. A cut is only as late
+   * as the region's slowest partition, so each log must close the time at once, which the call
+   * makes it do. The log whose batch reaches the standby last is the first to hear that all batches
+   * have arrived.
    */
   private Step<Reply> askLogs(OriginPartition written, Call call, TimeLimit end) {
     AtomicBoolean isAnswered = new AtomicBoolean();

@@ -15,9 +15,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells the holder of a table lock whether a write has passed it. It asks the confirmed leaders of
- * all slots, which answer from what they have applied. So it depends neither on who knew the lock,
- * nor on clocks: it compares only times of one partition. Thread-safe; never blocks.
+ * Tells the holder of a table lock whether another transaction has written the table despite the
+ * lock. Table locks are only leases in memory, so that can happen after a fault. The holder begins
+ * a watch at the grant, and asks again before it commits. Thread-safe; never blocks.
+ *
+ * <p>The watch asks the confirmed leaders of all slots for the table's last write, and they answer
+ * from what they have applied. So it depends neither on who knew the lock, nor on clocks: it
+ * compares only times of one partition.
  */
 public final class TableWatch {
   private final Calls calls;
@@ -30,7 +34,7 @@ public final class TableWatch {
     this.begin = begin;
   }
 
-  /** Begins after the commits that have prepared rows of the table. */
+  /** Begins a watch, after waiting for the commits that have already prepared rows of the table. */
   public static Step<TableWatch> begin(
       Coordinator node, int tableId, Set<Origin> homes, TimeLimit deadline) {
     return ask(node.calls(), new Call.LastWrite(tableId, /* hasSkipped= */ false), homes, deadline)
@@ -39,10 +43,10 @@ public final class TableWatch {
   }
 
   /**
-   * Whether the table has been written since the begin.
+   * Whether the table has been written since the watch began.
    *
-   * @param hasSkipped whether the lock has skipped a node. It is also the answer if a leader can't
-   *     tell, because of a restart, split or merge
+   * @param hasSkipped whether the lock was granted without the consent of a silent node. It is also
+   * the answer if a leader can't tell, because of a restart, split or merge
    */
   public Step<Boolean> isWritten(Set<Origin> homes, boolean hasSkipped, TimeLimit deadline) {
     return ask(calls, new Call.LastWrite(tableId, hasSkipped), homes, deadline)

@@ -64,6 +64,12 @@ import org.jspecify.annotations.Nullable;
  *   ended
  * </pre>
  *
+ * <p>{@link Reads} remembers what the transaction has read, {@link WriteBuffer} keeps its writes,
+ * {@link Locking} takes its row locks, and {@link Commit} commits it. Reads without locks go
+ * through a {@link View}, which stands for a snapshot. At READ COMMITTED each new view has a
+ * snapshot of its own; otherwise all views share the transaction's. A <b>statement</b> here is one
+ * call, such as a get or a write, so a statement of SQL makes many.
+ *
  * <p>Start a statement when the one before has ended. Only {@link #rollBack} and the getters may be
  * called at any time. Nothing blocks; futures complete on any thread. A statement that is refused
  * for another reason than a conflict or deadlock has no effect, and the transaction stays open.
@@ -82,9 +88,10 @@ public final class Transaction {
    * @param locksAll whether every get and write locks its row
    * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
    * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
-   *     the commit does not validate
-   * @param failsAlone whether a statement leaves the transaction open after a deadlock, and with
-   *     READ COMMITTED also after a conflict. So does a commit that meets a closed table
+   * the commit does not validate
+   * @param failsAlone whether a statement can fail without ending the transaction, as in SQL. The
+   * transaction then stays open after a deadlock, after a commit that meets a closed table, and
+   * with READ COMMITTED also after a conflict
    */
   public record Options(
       Optional<Region> callerRegion,
@@ -160,7 +167,7 @@ public final class Transaction {
       statements.reads().trustLeases();
     }
 
-    /** Whether no further read in this region will move it. */
+    /** Whether no further read in this region will move the view's snapshot. */
     public boolean isPinned(Origin region) {
       return statements.reads().isPinned(region);
     }
@@ -200,13 +207,14 @@ public final class Transaction {
 
   private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
 
-  /** That of the last scan, or of the last get that was given one. */
+  /** The view of the last scan, or of the last get that was given a view. */
   private View lastView;
 
   private int fragmentCount;
   private volatile TimeLimit expiry;
   private volatile boolean canExpire = true;
   private volatile boolean canRepeatCommit = true;
+  /** The refusal for calls after the transaction has ended. */
   private volatile Refusal ended = Refusals.ENDED;
 
   /** How a rollback counts: as the failure of the last statement, if that had one. */
@@ -283,7 +291,10 @@ public final class Transaction {
     return statement(() -> readPlaced(view.statements, keys, /* lock= */ false, deadline));
   }
 
-  /** The same for rows that need only go on existing, unless it has read them before. */
+  /**
+   * Reads rows in a view, without locks. Of the rows that it finds, the commit checks only that
+   * they still exist, unless the transaction has read them before.
+   */
   public CompletableFuture<Outcome<List<Row>>> locate(
       View view, List<PlacedKey> keys, TimeLimit deadline) {
     lastView = view;
@@ -353,7 +364,9 @@ public final class Transaction {
     return new View(statements);
   }
 
-  /** Keeps later snapshots from going back before a read. */
+  /**
+   * Keeps later snapshots from being earlier than what a view has read, and passes the result on.
+   */
   private <T> T seen(Statements read, T result) {
     reads.notBefore(read.reads().latest());
     return result;
@@ -375,7 +388,7 @@ public final class Transaction {
         () -> scan.scan(scan.scannedWhole(table, range), range, resume, rowsMax, deadline));
   }
 
-  /** The same in a view, so that scans can take turns. */
+  /** Reads a page of a range in a given view, so that the pages of several scans can alternate. */
   public CompletableFuture<Outcome<Page>> scan(
       View view, TableSpec table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
     Statements scan = view.statements;
@@ -410,7 +423,10 @@ public final class Transaction {
                 () -> view.statements.prepare(ranges, deadline)));
   }
 
-  /** Pins a view in these regions and in those that it has read, as far as they answer. */
+  /**
+   * Pins a view's snapshot in these regions and in those that it has read, so that later reads
+   * there don't move it. Regions that don't answer soon are left out.
+   */
   public CompletableFuture<Outcome<Step.Ok>> pin(
       View view, Set<Origin> regions, TimeLimit deadline) {
     Reads pinned = view.statements.reads();
@@ -420,7 +436,10 @@ public final class Transaction {
             .then(any -> Step.OK));
   }
 
-  /** After a conflict, new views ask all regions of the failed one, until this call. */
+  /**
+   * After a conflict, each new view first pins its snapshot in the regions that the failed view had
+   * read. This call ends that.
+   */
   public void forgetConflicts() {
     contended.clear();
   }
@@ -476,13 +495,17 @@ public final class Transaction {
   }
 
   /**
-   * The same, except for the changes that this test of the former and the present version allows.
+   * Lets the commit fail if the definition of a written table has changed, unless the test accepts
+   * this version and the present one.
    */
   public void dependOnForWrites(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsWrites) {
     writes.schemas().add(table, keepsWrites);
   }
 
-  /** The same for a read, unless the test accepts this version and the table's later one. */
+  /**
+   * Lets the commit fail if the definition of a table that was read has changed, unless the test
+   * accepts this version and the present one.
+   */
   public void dependOn(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
     writes.schemas().addRead(table, keepsReads);
   }
@@ -497,7 +520,10 @@ public final class Transaction {
     return writes.schemas().count();
   }
 
-  /** Frees the commit from the definitions of later tables, whose writes were rolled back. */
+  /**
+   * Keeps the dependencies on the first {@code count} tables, and drops the later ones, whose
+   * writes were rolled back. The count comes from {@code tableCount}.
+   */
   public void keepTables(int count) {
     writes.schemas().keepFirst(count);
   }
@@ -538,6 +564,10 @@ public final class Transaction {
     return waivesStandbys;
   }
 
+  /**
+   * Adds a write to the buffer, after checking the limits, and after locking the row if {@code
+   * locksAll}.
+   */
   private Step<Key> buffer(PlacedKey placed, Optional<Document> document, TimeLimit deadline)
       throws RefusedException {
     WriteBuffer.Write write = statements.write(placed, document);
@@ -574,15 +604,16 @@ public final class Transaction {
   }
 
   public Optional<Refusal> savepoint(String name) {
-    // The savepoints of SQL can't wait for memory, and their number is limited.
+    // SQL (failsAlone) gets its savepoint even if the memory is used up, because savepoints can't
+    // wait for memory, and their number is limited.
     return isOpen()
         ? reserve(HeapSizes.MARK).filter(any -> !failsAlone).or(() -> savepoints.add(name))
         : Optional.of(ended);
   }
 
   /**
-   * Undoes the writes after a savepoint. Its reads and locks stay, because the caller has seen
-   * them.
+   * Undoes the writes after a savepoint. The reads and locks since then stay, because the caller
+   * has seen those rows.
    */
   public Optional<Refusal> rollBackTo(String name) {
     return isOpen() ? savepoints.rollBackTo(name) : Optional.of(ended);
@@ -645,6 +676,11 @@ public final class Transaction {
     canRepeatCommit = false;
   }
 
+  /**
+   * Whether another attempt may succeed after this refusal of the commit. A changed row qualifies
+   * only if it may be one that must merely exist, and there are no reads without locks. A moved
+   * range qualifies only after a split. Other conflicts qualify unless their cause lasts.
+   */
   private boolean mayPass(Refusal refusal) {
     if (Refusals.is(Refusals.CHANGED, refusal)) {
       return !reads.needed().isEmpty() && !reads.isFixed();
@@ -689,7 +725,10 @@ public final class Transaction {
         () -> canRepeatCommit);
   }
 
-  /** A caller that survives failed statements waits for closed tables itself. */
+  /**
+   * Whether the commit should try again. With {@code failsAlone}, the caller waits for closed
+   * tables.
+   */
   private boolean isWorthRepeating(Refusal ofCommit) {
     return canRepeatCommit
         && Refusals.isTransient(ofCommit)
@@ -770,8 +809,12 @@ public final class Transaction {
     return Step.run(statement).future().whenComplete((outcome, failure) -> afterStatement(outcome));
   }
 
-  /** The outcome is null after an exception. */
+  /**
+   * Updates the expiry and the memory, and rolls back if the statement's failure ends the
+   * transaction. The outcome is null after an exception.
+   */
   private void afterStatement(@Nullable Outcome<?> outcome) {
+    // A transaction without writes and locks expires only after it has been idle for that long.
     expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
     node.onSeen(reads.latest());
     memory.resize(heapBytes());
@@ -814,7 +857,10 @@ public final class Transaction {
     return failsAlone && Refusals.is(TransactionMemory.USED_UP, refusal);
   }
 
-  /** The other transaction with the most memory at this node. The largest never lacks any. */
+  /**
+   * The other transaction with the most memory at this node. The largest transaction is never
+   * refused memory, so it can go on.
+   */
   public Optional<TransactionId> largestOther() {
     return node.open().values().stream()
         .filter(other -> !other.id.equals(id))

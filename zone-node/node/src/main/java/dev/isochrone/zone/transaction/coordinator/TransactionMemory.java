@@ -6,7 +6,10 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 
-/** The heap of the transactions that a node coordinates. Thread-safe; never blocks. */
+/**
+ * The memory budgets of the transactions that a node coordinates: one for open transactions, and
+ * one for running commits. Thread-safe; never blocks.
+ */
 final class TransactionMemory {
   static final Refusal USED_UP =
       Refusal.later(
@@ -14,7 +17,10 @@ final class TransactionMemory {
           "the transaction is too large for the memory that other transactions leave at this node",
           Duration.ofMillis(100));
 
-  /** Smaller transactions always have room. A large one of SQL needs them, as for its sequences. */
+  /**
+   * Transactions below this size always have room. A large transaction of SQL depends on such small
+   * ones, for example to advance its sequences.
+   */
   private static final int BLOCK_BYTES = 8 << 10;
 
   /** A payload is in the plan, in the log's entry, and in the state of a participant. */

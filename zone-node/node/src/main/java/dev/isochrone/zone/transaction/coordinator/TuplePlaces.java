@@ -18,8 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places encoded keys of one table by one directory. Keys that begin alike have the same home, so
- * it decodes and checks only the first of them. Not thread-safe.
+ * Finds the home and slot for many encoded keys (tuples) of one table, by one directory. Only the
+ * leading components of a key decide its home, so this class decodes and checks just the first key
+ * with each such beginning, and reuses the result. Not thread-safe.
  */
 final class TuplePlaces {
   private final Routes routes;
@@ -71,7 +72,10 @@ final class TuplePlaces {
     return new RowPlace(home, slot, StoredKey.row(table.id(), slot, tuple));
   }
 
-  /** A chunk has a mark in its stored key, and a key of empty components is refused. */
+  /**
+   * Whether a key must be placed in full. A chunk (a piece of a large value) has a mark in its
+   * stored key, and a key of empty components must be refused.
+   */
   private static boolean isUnusual(Bytes tuple) {
     return KeyTuple.mayBeChunk(tuple) || KeyTuple.beginsEmpty(tuple);
   }

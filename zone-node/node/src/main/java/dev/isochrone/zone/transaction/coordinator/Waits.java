@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The holders for which one transaction waits, whatever the kind of lock. It finds deadlocks by
- * asking their coordinators what those wait for, and so on. The youngest transaction of a cycle
- * gives up. Thread-safe.
+ * The transactions whose locks one transaction waits for (the holders), whatever the kind of lock.
+ * It finds deadlocks: it asks the holders' coordinators whom those wait for, and so on, until the
+ * search returns to this transaction or ends. The youngest transaction of a cycle gives up.
+ * Thread-safe.
  */
 public final class Waits {
   private static final Refusal DEADLOCK =
@@ -46,7 +47,7 @@ public final class Waits {
   public Step<Step.Ok> await(List<TransactionId> present, TimeLimit deadline) {
     holders = List.copyOf(present);
     Set<TransactionId> asked = new HashSet<>();
-    // A cycle with a younger transaction is left to that one.
+    // Follow only older transactions, each once. If a cycle has a younger one, that one gives up.
     return leadsBack(holders, other -> other.compareTo(id) < 0 && asked.add(other), deadline)
         .then(isInCycle -> {
           boolean isDeadlock = isInCycle && wasInCycle;

@@ -41,14 +41,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes of one transaction until its commit. Not thread-safe.
  *
- * <p>Writes are numbered, and each points to the write that it has replaced. A {@link WriteMark} is
- * a number: a read as of the mark skips the writes from that number on, and a rollback removes
- * them. Whenever the buffer has grown by a quarter, a sweep drops the replaced writes that no open
- * mark sees. Keys stay on the heap; payloads move to a {@link PayloadFile}.
+ * <p>Writes are numbered, and each points to the earlier write of its row that it has replaced. A
+ * {@link WriteMark} is a number, which a savepoint, cursor or statement holds: a read as of the
+ * mark skips the writes from that number on, and a rollback removes them. Whenever the buffer has
+ * grown by a quarter, a <b>sweep</b> drops the replaced writes that no open mark sees. Keys stay on
+ * the heap; payloads spill to a {@link PayloadFile}.
  *
- * <p>A large transaction seldom reads its index entries again, so these wait in a block of {@link
- * PackedWrites} for each index. A read of that index, a rollback, or a buffer near its limits
- * unpacks the block.
+ * <p>A large transaction seldom reads its index entries again, so these wait in a <b>block</b> of
+ * {@link PackedWrites} for each index, which takes less memory. A read of that index, a rollback,
+ * or a buffer near its limits unpacks the block into single writes.
  */
 final class WriteBuffer {
   /** The number of a mark after all writes. */
@@ -84,6 +85,7 @@ final class WriteBuffer {
   /** The numbers of the open marks, ascending. */
   private final List<Long> marks = new ArrayList<>();
 
+  /** One shared object for each distinct target, to save memory. */
   private final Map<BufferedWrite.Target, BufferedWrite.Target> targets = new HashMap<>();
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
@@ -139,6 +141,7 @@ final class WriteBuffer {
     List<Iterator<BufferedWrite>> all = new ArrayList<>();
     blocks.values().forEach(block -> all.add(block.ascending().iterator()));
     all.add(newest.values().iterator());
+    // The writes of one row come from new to old, so the first write with each key is its last.
     Iterator<BufferedWrite> merged =
         Iterators.mergeSorted(
             all,
@@ -162,7 +165,8 @@ final class WriteBuffer {
   }
 
   /**
-   * The number of written rows. A block counts each write, so it is unpacked long before the limit.
+   * The number of written rows. A block counts every write, also repeated ones of a row, so blocks
+   * are unpacked long before this number could wrongly exceed the limit.
    */
   long size() {
     return newest.size() + blockWrites;
@@ -205,7 +209,10 @@ final class WriteBuffer {
     return within(StoredKeyRange.ofTable(id));
   }
 
-  /** The tables that keep a commit waiting: sealed ones, and closed ones that it writes. */
+  /**
+   * The tables that keep a commit waiting: closed tables that the transaction writes, and sealed
+   * tables on which it depends at all. A staged commit seals a table just before it publishes.
+   */
   List<TableSpec> closedTables(Directory directory) {
     return schemas.tableIds().stream()
         .flatMap(id -> directory.table(id).stream())
@@ -338,7 +345,9 @@ final class WriteBuffer {
     }
   }
 
-  /** Counts the newest write of a row in or out. */
+  /**
+   * Adds a row's newest write to the sizes and to {@code byTuple} (sign 1), or takes it out (-1).
+   */
   private void count(BufferedWrite write, long sign) {
     BufferedWrite replaced = write.replaced;
     bytes += sign * (write.bytes() - (replaced == null ? 0 : replaced.bytes()));
@@ -356,7 +365,10 @@ final class WriteBuffer {
     return write.payload == null ? 0 : HeapSizes.PAYLOAD + write.payloadBytes();
   }
 
-  /** Frees the heap before a statement writes. After a refusal, all writes are as they were. */
+  /**
+   * Frees memory before a statement writes: it unpacks blocks that are due, sweeps, and spills
+   * payloads if the sweep has not freed enough. After a refusal, all writes are as they were.
+   */
   Step<Step.Ok> makeRoom() {
     unpackIf(block -> block.bytes() > BLOCK_BYTES_MAX || isHalfFull());
     if (heapPayloadBytes < nextSpillBytes && replacedCount() <= REPLACED_WRITES_MAX) {
@@ -379,7 +391,10 @@ final class WriteBuffer {
         .orElse(this::keepOnHeap);
   }
 
-  /** Without a file, the heap takes as many payloads as a commit can have. */
+  /**
+   * Handles a failed spill. If the disk is full, the payloads stay on the heap, up to the size that
+   * a commit can have, and the next spill comes when they have doubled.
+   */
   private Step<Step.Ok> keepOnHeap(Refusal refusal) {
     long bytesMax = TransactionLimits.BYTES_MAX + inOrder.size() * HeapSizes.PAYLOAD;
     if (refusal.code() != RefusalCode.DISK_FULL || heapPayloadBytes > bytesMax) {
@@ -409,6 +424,7 @@ final class WriteBuffer {
     nextSweepSize = inOrder.size() + Math.max(SWEPT_WRITES_MIN, inOrder.size() / 4);
   }
 
+  /** Whether an open mark sees the earlier write and not the later one. */
   private boolean hasMarkBetween(BufferedWrite earlier, BufferedWrite later) {
     int found = Collections.binarySearch(marks, earlier.number + 1);
     int next = found < 0 ? -found - 1 : found;

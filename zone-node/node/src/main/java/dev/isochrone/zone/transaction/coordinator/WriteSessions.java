@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.LongSupplier;
 
 /**
- * The write sessions in which a node commits in one phase, so that it can repeat a commit after an
- * election. Each has one commit at a time. Thread-safe.
+ * The write sessions that a node uses for commits in one phase. A partition remembers the result of
+ * each write of a session, so the node can repeat a commit after an election without applying it
+ * twice. Each session has one commit at a time. Thread-safe.
  */
 public final class WriteSessions {
   /** A partition lets a session begin for ten minutes after its opening. */
@@ -27,6 +28,7 @@ public final class WriteSessions {
     this.random = random;
   }
 
+  /** Takes an idle session that is young enough, or opens a new one. */
   public SessionSequence take() {
     HlcTimestamp now = clock.now();
     for (SessionSequence next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
@@ -34,10 +36,13 @@ public final class WriteSessions {
         return next;
       }
     }
+    // A session's id must not be 0.
     return new SessionSequence(random.getAsLong() | 1, now, 1, 1);
   }
 
-  /** Returns a session whose commit has a certain outcome. */
+  /**
+   * Makes a session available for the next commit. Call it only if the commit's outcome is certain.
+   */
   public void giveBack(SessionSequence used) {
     idle.addFirst(
         new SessionSequence(

@@ -6,8 +6,9 @@ import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 
 /**
- * The field of an operation or answer that carries a call or reply between nodes. The public API
- * only reserves its number.
+ * The protobuf field that carries a transaction's call or reply between nodes, inside an {@code
+ * Operation} or its answer. The public API only reserves the field's number, so it is read and
+ * written as an unknown field.
  */
 final class CallField {
   private static final int NUMBER = 15;

@@ -114,6 +114,7 @@ final class CallStreams {
     private final OperationAnswers.Builder unsent = OperationAnswers.newBuilder();
     private int unsentBytes;
     private int unanswered;
+    /** Whether the next message has yet to be requested from the caller. */
     private boolean isPaused;
 
     Inbound(ServerCallStreamObserver<OperationAnswers> caller) {
@@ -151,7 +152,9 @@ final class CallStreams {
       }
     }
 
-    /** It may run on an apply thread, which an exception would stop. */
+    /**
+     * Sends the collected answers. It catches exceptions, because one would stop an apply thread.
+     */
     synchronized void flush() {
       try {
         if (unsentBytes > 0 && streams.contains(this)) {

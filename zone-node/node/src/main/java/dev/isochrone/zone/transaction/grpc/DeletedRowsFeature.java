@@ -35,7 +35,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The steps of an erasure that follow its transaction. Only servers call them. */
+/**
+ * Serves the steps of an erasure that follow its transaction: finding and erasing the rows that
+ * were already deleted, whose content is still in history. Only servers call them.
+ */
 public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements NodeFeature {
   @Override
   public void bind(MeterRegistry registry) {

@@ -129,6 +129,8 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       TimeLimit deadline,
       Consumer<Outcome<Reply>> onOutcome) {
     Answer reply = new Answer(call.isLogged(), onOutcome);
+    // Small calls share a stream to the node. Scans, fragments and large calls get a gRPC call
+    // each.
     if (FormatFeature.STREAMED_CALLS.isOn(formatLevel())
         && request.getCall().size() <= STREAMED_BYTES_MAX
         && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
@@ -234,7 +236,10 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
             .build());
   }
 
-  /** A staged commit begins with a fence. If its rollback gets lost, the controllers end it. */
+  /**
+   * Raises the home version by beginning an empty staged commit, whose first step is a fence, and
+   * rolling it back. If the rollback gets lost, the controllers end the commit.
+   */
   @Override
   public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {
     StepCommitRequest commit =
@@ -272,7 +277,10 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
         Optional.of(ruling).filter(any -> answer.getIsRecorded()), answer.getDrops());
   }
 
-  /** Never completes once the node stops. A caller that completes it saves the timer a wake-up. */
+  /**
+   * Never completes once the node stops. A caller may complete the future itself, which cancels the
+   * timer's task.
+   */
   @Override
   public CompletableFuture<?> after(Duration pause) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();

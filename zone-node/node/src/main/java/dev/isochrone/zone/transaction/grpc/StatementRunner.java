@@ -274,6 +274,8 @@ final class StatementRunner {
       TableName table = RequestWire.table(get.getTable());
       List<RowName> rows =
           KEY.list(get.getKeyList(), (key, path) -> row(table, KeyWire.read(key, path)));
+      // A caller without the permission to lock reads without locks, even if the transaction locks
+      // all rows. If it has asked for locks, admit refuses it and writes the audit record.
       Demand lock = new RowDemands(gateway.directory(), caller.clock()).lock(get);
       boolean mayLock = caller.meets(lock);
       if (get.getForUpdate() && !mayLock) {
@@ -369,7 +371,10 @@ final class StatementRunner {
           .thenApply(outcome -> outcome.map(committed -> toResult(committed, before)));
     }
 
-    /** Names a row. The answer says so if another node leads the first row of a transaction. */
+    /**
+     * Builds a row's name. If this is a transaction's first row, and another node leads it, the
+     * answer's header names that node.
+     */
     private RowName row(TableName table, KeyForm key) {
       if (awaitsFirstRow) {
         awaitsFirstRow = false;

@@ -90,7 +90,10 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
     }
   }
 
-  /** The status has no refusal, because the request may have committed. */
+  /**
+   * Ends the call after an internal error. The status has no refusal, because the request may have
+   * committed.
+   */
   private @Nullable Void fail(Throwable failure) {
     UnaryResponses.logFailure(runner.transactionId(), failure);
     end(() -> caller.onError(Status.INTERNAL.withDescription("internal error").asException()));

@@ -17,7 +17,10 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.time.Duration;
 
-/** Logs blocks of bulk rows on the leaders of this node. Thread-safe; never blocks. */
+/**
+ * Serves {@code Call.Bulk} on the leaders of this node: it logs a block of the rows that a load or
+ * staged commit uploads. Thread-safe; never blocks.
+ */
 record BulkCalls(Homes homes, TransactionEnvironment environment) {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -25,15 +28,16 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
 
   Step<Reply> serve(PartitionReplica leader, Call.Bulk call, TimeLimit deadline)
       throws RefusedException {
-    // If the caller knows the same homes, all rows have that of the first. Apply checks their
-    // slots.
+    // Only the first row is admitted: if the caller knows the same homes as this node, all rows
+    // have the home of the first. Apply checks their slots.
     LocatedRow first = homes.admit(call.block().firstKey(), leader);
     Routes routes = new Routes(first.directory());
     TableSpec table = first.table();
     if (!routes.homes().equals(call.homes()) || !table.takesBulkRows(call.commit())) {
       return Step.refused(Refusals.OTHER_DIRECTORY);
     } else if (leader.store().isBacklogged() && deadline.remaining().compareTo(TIME_TO_APPLY) > 0) {
-      // After a refusal, the caller would send the whole block again.
+      // Wait here for the store, because after a refusal the caller would send the whole block
+      // again.
       return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(Step.Ok.OK)))
           .then(any -> serve(leader, call, deadline));
     }

@@ -59,9 +59,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and erases deleted rows of transactional tables at their leader. An erasure needs them
- * because history still has their content. A row counts as deleted, too, if it has only conflict
- * records. Thread-safe; never blocks.
+ * Lists and erases rows of transactional tables that were deleted before an erasure, at their
+ * leader. An erasure must find these rows too, because history still has their content. A row also
+ * counts as deleted if the store has only conflict records of it. Thread-safe; never blocks.
  *
  * @param examinedRows counts the stored rows that lists read
  */
@@ -82,12 +82,13 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
   /**
    * What to list.
    *
-   * @param parts if there are any, only these are read. They are disjoint, and each lies within one
-   *     partition key of this home
+   * @param parts if there are any, only these parts of the range are read. They are disjoint, and
+   * each lies within one partition key of this home
    * @param upTo the list has the deletions up to this time
-   * @param homes no rows may have moved since then
+   * @param homes no rows may have moved since this version
    * @param versionsMax how many of a row's last versions to return
    * @param wantsPast whether to list living and erased rows too, and to return all former versions
+   * @param fields the fields to return of each version
    */
   public record Query(
       int tableId,
@@ -116,6 +117,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
         .future();
   }
 
+  /** The search for one page, within one partition. */
   private final class Search {
     final Gateway gateway = eraser.gateway();
     final Routes routes = new Routes(gateway.directory());
@@ -127,6 +129,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
     final ScanSegment segment;
     final PartitionEntry partition;
     final PartitionReplica leader;
+    /** The latest erasure among the rows that were read. */
     @Nullable KeyedRow lastErasure;
 
     Search(Query query, Optional<ResumeToken> resume) throws RefusedException {
@@ -210,7 +213,11 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
       }
     }
 
-    /** Returns the last key that it has read, unless it has read all. */
+    /**
+     * Adds the keys that may belong on the page: deletions within the window of history, or all
+     * keys if the query wants the past. Returns the last key that it has read, or empty if it has
+     * read all.
+     */
     Optional<StoredKey> addListed(Iterator<KeyedRow> rows, Set<StoredKey> keys) {
       long windowStart = query.upTo.millis() - table.attributes().history().toMillis();
       long bytes = 0;
@@ -276,7 +283,10 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
           last.map(key -> new ResumeToken(table.id(), query.range, key)).or(this::nextSegment));
     }
 
-    /** An attempt that failed may have left erasures that other regions still lack. */
+    /**
+     * Waits until all copies have the latest erasure that the search has met. An earlier attempt
+     * that failed may have left erasures that other regions still lack.
+     */
     CompletableFuture<Outcome<Page>> awaitCopies(Page page, TimeLimit deadline)
         throws RefusedException {
       return lastErasure == null
@@ -295,8 +305,9 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
   }
 
   /**
-   * Erases the first of these rows with their chunks, except for those that exist, and waits for
-   * all copies.
+   * Erases deleted rows with their chunks, and waits until all copies have the erasures. It handles
+   * only a prefix of the keys: those in the partition of the first key, up to a limit. Rows that
+   * exist again are skipped.
    *
    * @return how many keys it has handled; at least one
    */
@@ -357,8 +368,11 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
   }
 
   /**
-   * Those of these tables that have conflict records in a partition. It names all of them if the
-   * partition has other slots than the caller thinks.
+   * Returns those of these tables that have conflict records in a partition. It returns all of them
+   * if the partition has another number of slots than the caller thinks.
+   *
+   * @param first a slot of the partition
+   * @param slots the number of its slots, as the caller knows it
    */
   public CompletableFuture<Outcome<List<Integer>>> findConflicts(
       List<Integer> tableIds, Slot first, int slots) throws RefusedException {

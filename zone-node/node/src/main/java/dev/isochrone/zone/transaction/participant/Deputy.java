@@ -11,9 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Serves {@link Call.Delegate}, which saves the coordinator a round trip. Never blocks. */
+/**
+ * Serves {@link Call.Delegate} at the deputy: the participant in another region than the primary
+ * that also logs a transaction's COMMIT. The deputy then sends DECIDE to the other participants of
+ * its own region, which saves the coordinator a round trip between regions. Never blocks.
+ */
 public record Deputy(Calls calls, Participant participant) {
-  /** The primary keeps its locks meanwhile. After this time, the coordinator tells the others. */
+  /**
+   * How long the deputy waits for the others, while the primary keeps its locks. After this time it
+   * answers only for itself, and the coordinator tells the others.
+   */
   private static final Duration DECIDE_MAX = Duration.ofMillis(500);
 
   public Step<Reply> commit(int partition, Call.Delegate call, TimeLimit deadline) {
@@ -37,6 +44,9 @@ public record Deputy(Calls calls, Participant participant) {
         .orElse(refusal -> Step.done(own));
   }
 
+  /**
+   * {@code Decided} if all others have written their rows, and else only the deputy's own reply.
+   */
   private static Reply join(Reply.Done own, List<Reply> others) {
     HlcTimestamp last = own.at();
     for (Reply other : others) {

@@ -28,8 +28,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * The steps of {@link SnapshotReads} without any wait. Where those would wait, log an entry, raise
- * the time or refuse, the answer here is empty. Thread-safe; blocks on the disk.
+ * Reads this node's replicas on the caller's thread. It makes the same checks as {@link
+ * SnapshotReads}, but never waits: where that class would wait, log an entry, raise the time or
+ * refuse, the answer here is empty, and the caller asks the leader. Thread-safe; blocks on the
+ * disk.
  */
 public final class DirectReads implements OwnReplicas {
   /** After a follower has lacked a write, it probably lacks the next ones too. */
@@ -63,8 +65,9 @@ public final class DirectReads implements OwnReplicas {
   }
 
   /**
-   * On a quiet log, history may no longer reach back to the last write, so this is the latest time
-   * that all its partitions have closed.
+   * Returns the latest time that all partitions of the leader's answer have closed on this node,
+   * and at least the leader's time. The leader's time alone may be too early: it is that of the
+   * last write, and on a quiet log history may no longer reach back to it.
    */
   @Override
   public HlcTimestamp timeAfter(Reply.Rows ofLeader) {
@@ -132,6 +135,12 @@ public final class DirectReads implements OwnReplicas {
     Reply.Rows from(PartitionReplica replica, SnapshotReads.View view) throws RefusedException;
   }
 
+  /**
+   * Runs a read if the replica has closed the time, serves the row as its home, has history back to
+   * that time, and no earlier prepare writes the rows.
+   *
+   * @param writers finds the prepares that write the rows
+   */
   private Optional<Reply.Rows> read(
       LocatedRow row,
       HlcTimestamp at,

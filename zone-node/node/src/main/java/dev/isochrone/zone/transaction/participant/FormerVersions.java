@@ -46,7 +46,7 @@ public final class FormerVersions {
   private final Set<String> fields;
   private long bytes;
 
-  /** The versions of one row. Those with equal fields count once. */
+  /** The former versions of one row, reduced to the wanted fields. Equal results count once. */
   public static final class OfRow {
     static final OfRow UNKNOWN = new OfRow(/* isComplete= */ false);
 
@@ -112,6 +112,7 @@ public final class FormerVersions {
     return rows;
   }
 
+  /** Whether history still has the version that the row's deletion has replaced. */
   private boolean isLastKept(StoredKey key, HlcTimestamp floor) {
     return replica.store().newest(key).map(row -> row.time().isAfter(floor)).orElse(true);
   }

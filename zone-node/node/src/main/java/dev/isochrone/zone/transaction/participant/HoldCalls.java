@@ -22,11 +22,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** Serves {@link Call.Hold} on the leaders of this node. Thread-safe; never blocks. */
+/**
+ * Serves {@link Call.Hold} on the leaders of this node. A hold keeps all writers from a table that
+ * has never had rows, until the partition freezes a later home version. Thread-safe; never blocks.
+ */
 record HoldCalls(Homes homes, Executor disk) {
   private static final Refusal USED = Refusals.conflict("the table has had rows");
 
-  /** It looks for rows twice, so that a partition with rows logs no hold. */
+  /**
+   * Logs the hold if the table is unused. It looks for rows before, so that a partition with rows
+   * logs no hold, and again afterwards, because a write may have come in between.
+   */
   Step<Reply> serve(PartitionReplica leader, Call.Hold call, TimeLimit deadline)
       throws RefusedException {
     StoredKeyRange table = ScanRange.ALL.byTuple(call.tableId());

@@ -19,7 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Tells the rows that are at home in some regions from the other rows of a replica. */
+/**
+ * Builds the filter that passes only the rows whose home is one of some regions. A replica stores
+ * the rows of its own region mixed with the copies of other homes.
+ */
 final class HomeFilter {
   private HomeFilter() {}
 
@@ -34,7 +37,8 @@ final class HomeFilter {
     if (!dependsOnlyOnFirstName(routes.directory(), table)) {
       return exact;
     }
-    // Locating a row takes several keyed hashes, so the first row with each name stands for all.
+    // The home depends only on the region name in the key's first component. Locating a row takes
+    // several keyed hashes, so only the first row with each name is located.
     record Name(Bytes encoded, boolean isAtHome) {}
     List<Name> names = new ArrayList<>();
     return key -> {

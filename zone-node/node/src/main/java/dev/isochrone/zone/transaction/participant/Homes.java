@@ -25,7 +25,11 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether a leader of this node may serve rows and ranges as their home. Thread-safe. */
+/**
+ * Decides whether a leader of this node may serve rows and ranges as their home. The {@code admit}
+ * methods refuse a call if this region is not the home, or if the leader may lack the newest
+ * versions, for example during a move or split. Thread-safe.
+ */
 public record Homes(LocalNode self, Gateway gateway) {
   public Routes routes() {
     return new Routes(gateway.directory());
@@ -49,7 +53,10 @@ public record Homes(LocalNode self, Gateway gateway) {
     return leader.isReadyForWrites() ? Optional.empty() : Optional.of(Refusals.OTHER_DIRECTORY);
   }
 
-  /** The same for the rows of a command, which must have been routed to this very home. */
+  /**
+   * Refuses the rows of a command unless the leader has their newest versions, and the command was
+   * routed to their present home epoch. Written tables must also be open to transactions.
+   */
   public void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
     for (Mutation mutation : mutations) {
       if (mutation.isCheck()
@@ -58,7 +65,8 @@ public record Homes(LocalNode self, Gateway gateway) {
         throw Refusals.OTHER_DIRECTORY.asException(); // Stored locks have ended with their table.
       }
       LocatedRow row = admit(mutation.key(), leader);
-      // With a newer version, the mutation would pass the freeze of a load that is unknown here.
+      // Refuse a mutation that a newer directory has routed: it would pass the freeze of a load
+      // that this node does not know yet.
       if (row.home().epoch() != mutation.routedBy().homeEpoch()
           || row.homeVersion() < mutation.routedBy().homeVersion()) {
         throw Refusals.OTHER_DIRECTORY.asException();
@@ -68,7 +76,10 @@ public record Homes(LocalNode self, Gateway gateway) {
     }
   }
 
-  /** The same for a range. Returns the routes by which its rows have their homes. */
+  /**
+   * Refuses a range unless the caller knows the same homes, and the leader may serve all the
+   * table's rows that are at home here. Returns the routes that it has checked.
+   */
   public Routes admit(Call.Range range, PartitionReplica leader) throws RefusedException {
     Routes routes = routes();
     if (!routes.homes().equals(range.homes())) {
@@ -106,7 +117,10 @@ public record Homes(LocalNode self, Gateway gateway) {
         .or(() -> gateway.writes().admission().checkAtHome(row, leader));
   }
 
-  /** Refuses an answer if the region may have been failed over since these routes were taken. */
+  /**
+   * Refuses an answer if the region may have been failed over since these routes were taken. Call
+   * it after the read or write, because the process can pause at any point.
+   */
   public Optional<Refusal> checkFence(Routes routes) {
     return self.fence().check(routes.homeVersion());
   }

@@ -25,14 +25,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the last versions of deleted rows in this node's replicas, for an erasure whose leaders
- * have lost them. Thread-safe; never blocks.
+ * Finds the last versions of deleted rows in any of this node's replicas, also in copies of other
+ * homes. An erasure asks for them if the history of the rows' leader no longer has them.
+ * Thread-safe; never blocks.
  *
  * @param upTo the rows were deleted by this time
  */
 public record LastVersions(
     DeletedRows deleted, int tableId, HlcTimestamp upTo, Set<String> fields) {
-  /** Answers for the first keys, at least one. A row has no version if this node lacks its last. */
+  /**
+   * Answers for a prefix of the keys, at least one. A row is listed without a version if this node
+   * lacks its last one.
+   */
   public CompletableFuture<Outcome<DeletedRows.Page>> find(List<Key> keys) {
     return deleted.eraser().threads().run(() -> read(keys));
   }
@@ -65,7 +69,10 @@ public record LastVersions(
     return new DeletedRows.Page(page, Optional.empty());
   }
 
-  /** This node's replica with a copy of the row, if it has one. It must have the deletion. */
+  /**
+   * This node's replica with a copy of the row, if there is one. Refuses if that replica may not
+   * have received the deletion yet.
+   */
   private Optional<PartitionReplica> replicaOf(Routes routes, LocatedRow row)
       throws RefusedException {
     Gateway gateway = deleted.eraser().gateway();

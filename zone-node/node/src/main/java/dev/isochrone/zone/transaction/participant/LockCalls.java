@@ -40,6 +40,14 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Serves the calls for row locks on the leaders of this node. Thread-safe; blocks only a {@code
  * WaitingThread}.
+ *
+ * <p>A request passes these steps: it looks for the stored locks of a large transaction, waits
+ * until a new leader has collected the earlier locks ({@link LockRecovery}), takes its locks in the
+ * {@link LockQueue}, waits for prepares of the rows, and then reads their newest versions.
+ *
+ * <p>The class also makes the checks of commits that concern locks. Here a <b>fence</b> belongs to
+ * table locks: if such a lock was granted without the consent of a silent node, the lock has
+ * <b>skipped</b> that node, and a fence refuses that node's writes to the table.
  */
 record LockCalls(
     Homes homes,
@@ -52,6 +60,7 @@ record LockCalls(
   private static final Refusal HELD =
       Refusals.conflict("another transaction has locked a row that this one writes");
 
+  /** Serves the call of releases before {@code LOCK_MODES}, as a request for the mode WRITE. */
   Step<Reply> lock(PartitionReplica leader, Call.Lock call, TimeLimit deadline)
       throws RefusedException {
     var write =
@@ -70,7 +79,8 @@ record LockCalls(
       throws RefusedException {
     for (StoredKey key : call.keys()) {
       TableSpec table = homes.admit(key, leader).table();
-      // A patch may change the row, and its gateway may have lost its locks.
+      // While a decided patch is being written, it may change the row, and the patch's gateway may
+      // have lost its locks. So only KEY_SHARE is granted without this check.
       if (call.mode() != RowLockMode.KEY_SHARE && table.patchedSince().isPresent()) {
         Checks.require(table.checkWritableByTransaction());
       }
@@ -86,13 +96,20 @@ record LockCalls(
                 : waitingFor(search.holderOf(held.get(0))));
   }
 
-  /** The caller asks again after this pause, since no queue tells when its obstacle has gone. */
+  /**
+   * Answers {@code Waiting} after a short pause, and the caller then asks again. No queue could
+   * tell when this kind of obstacle has gone.
+   */
   private Step<Reply> waitingFor(TransactionId holder) {
     Reply waiting = new Reply.Waiting(List.of(holder));
     return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(waiting)));
   }
 
-  /** Takes the locks in memory, except those of the rows that a large transaction holds. */
+  /**
+   * Takes the locks in memory, and then reads the rows.
+   *
+   * @param stored the rows that a large transaction holds by stored locks; they are skipped
+   */
   private Step<Reply> acquire(
       PartitionReplica leader, Call.Acquire call, List<StoredKey> stored, TimeLimit deadline) {
     Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());
@@ -119,6 +136,7 @@ record LockCalls(
         : read(leader, call, List.of());
   }
 
+  /** Whether the row exists, as far as the leader can tell without reading the disk. */
   private static boolean isKnownPresent(PartitionReplica leader, StoredKey key) {
     return !leader.store().needsDisk(key)
         && leader
@@ -128,6 +146,10 @@ record LockCalls(
             .isPresent();
   }
 
+  /**
+   * Waits for a row's turn, and then tries the request again. Answers with the holders if the
+   * patience runs out first.
+   */
   private Step<Reply> await(
       PartitionReplica leader, Call.Acquire call, LockQueue.Turn turn, TimeLimit deadline) {
     Duration wait = Comparators.min(call.patience(), deadline.remaining().dividedBy(2));
@@ -142,10 +164,12 @@ record LockCalls(
                 : Step.done(new Reply.Waiting(locks.holders(call.id(), turn.key(), call.mode()))));
   }
 
+  /** Waits for the prepares that conflict with the granted mode, and then reads the rows. */
   private Step<Reply> read(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped) {
     OpenTransactions open = leader.transactions();
     List<OpenTransactions.Prepared> prepares = new ArrayList<>();
-    // With the mode NONE, the caller may have seen other rows of the holder's commit.
+    // Don't wait for the prepares of skipped rows, except with the mode NONE: that caller may have
+    // seen other rows of the holder's commit.
     Set<StoredKey> others =
         call.mode() == RowLockMode.NONE || skipped.isEmpty() ? Set.of() : Set.copyOf(skipped);
     for (StoredKey key : call.keys()) {
@@ -186,7 +210,11 @@ record LockCalls(
         });
   }
 
-  /** Whether the caller acts on a duplicate or a missing parent, which no commit checks again. */
+  /**
+   * Whether the caller will act on this answer without a commit that checks it again: on a
+   * duplicate key (NONE) or a missing parent (KEY_SHARE). The leader must then confirm that it
+   * leads.
+   */
   private static boolean isUnvalidated(Call.Acquire call, Reply.Rows rows) {
     return switch (call.mode()) {
       case NONE -> countLive(rows) > 0;
@@ -201,6 +229,7 @@ record LockCalls(
         .count();
   }
 
+  /** A time after which no update has moved a row away from one of these keys. */
   private HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
     HlcTimestamp latest = lastArrival(leader, keys);
     for (StoredKey key : keys) {
@@ -209,7 +238,10 @@ record LockCalls(
     return latest.max(homes.routes().lastPatch(keys));
   }
 
-  /** The leader knows no events of these rows before this time. DDL moves no rows. */
+  /**
+   * When these rows last came to this replica. The leader knows no events of theirs from before, so
+   * it must assume one at this time. Freezes of DDL move no rows, and don't count.
+   */
   private HlcTimestamp lastArrival(PartitionReplica leader, Collection<StoredKey> keys) {
     Routes routes = homes.routes();
     int lastMove =
@@ -224,7 +256,12 @@ record LockCalls(
     return leader.arrivals().ofMoves(lastMove);
   }
 
-  /** Refuses prepared rows that another commit may have checked after these times. */
+  /**
+   * Refuses the removal of parent rows if another commit, such as that of a new child, may have
+   * checked one of them after the search for its children.
+   *
+   * @param rows the prepared parents, each with the time of that search
+   */
   Optional<Refusal> checkUnchecked(PartitionReplica leader, Map<StoredKey, HlcTimestamp> rows) {
     if (rows.isEmpty()) {
       return Optional.empty();
@@ -237,6 +274,9 @@ record LockCalls(
         .map(any -> Refusals.CHECKED);
   }
 
+  /**
+   * Tells the holder of a table lock when the table was last written; see {@code Call.LastWrite}.
+   */
   Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
     StoredKeyRange table = StoredKeyRange.ofTable(call.tableId());
     return (call.hasSkipped() ? raiseFences(leader) : Step.OK)
@@ -260,7 +300,10 @@ record LockCalls(
         });
   }
 
-  /** Afterwards, each write of a skipped node is either applied or will be refused. */
+  /**
+   * Learns the fences, and then logs a command behind all queued writes. Afterwards, each write of
+   * a skipped node is either applied or will be refused.
+   */
   private Step<Step.Ok> raiseFences(PartitionReplica leader) {
     return recovery
         .collectFences()
@@ -268,7 +311,10 @@ record LockCalls(
         .then(any -> SnapshotReads.mark(leader, HlcTimestamp.MIN));
   }
 
-  /** After its deadline, the owner may have asked for these locks again. */
+  /**
+   * Weakens locks. A call that has passed its deadline changes nothing, because the owner may have
+   * asked for these locks again since.
+   */
   Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call, TimeLimit deadline)
       throws RefusedException {
     for (StoredKey key : call.kept().keySet()) {
@@ -279,7 +325,10 @@ record LockCalls(
         .always(() -> locks.weaken(call.id(), deadline.isExpired() ? Map.of() : call.kept()));
   }
 
-  /** A commit does not wait for a lock: its reads would be outdated by then. */
+  /**
+   * Checks the fences, and locks the rows that a commit writes. A commit fails instead of waiting
+   * for a lock, because its reads would be outdated by then.
+   */
   Step<Step.Ok> lockWrites(PartitionReplica leader, TransactionId owner, List<Mutation> mutations) {
     return checkFences(leader, owner, mutations)
         .then(any -> locks.tryAcquire(owner, mutations) ? Step.OK : Step.refused(HELD));

@@ -34,9 +34,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Gives a new leader the locks that earlier leaders of its rows have granted. After an election, a
- * split or a merge, it collects them from the coordinators before it grants any. It also collects
- * the fences of table locks.
+ * Gives a new leader the row locks that earlier leaders of its rows have granted. These locks are
+ * only in memory, so after an election, a split or a merge, the leader collects them from the
+ * coordinators before it grants any. It also collects the fences of table locks, which refuse the
+ * writes of nodes that were silent when such a lock was granted.
  *
  * <p>It asks the nodes of its own region, and the <b>guests</b>: nodes of other regions that hold
  * locks here. A guest announces itself once a second. A node that does not answer loses its locks,
@@ -52,7 +53,12 @@ public final class LockRecovery {
 
   private record Guest(Origin region, TimeLimit end) {}
 
-  /** A time in which this node has led some slots without a break. */
+  /**
+   * A period in which this node has led some slots without a break. Each needs one collection;
+   * giving slots away does not end it.
+   *
+   * @param collected ends when that collection has ended
+   */
   private record Tenure(
       GroupId log, long term, PartitionIdentity identity, Step<Step.Ok> collected) {
     boolean covers(PartitionReplica leader, PartitionIdentity now) {
@@ -106,7 +112,9 @@ public final class LockRecovery {
     }
   }
 
-  /** Ends once a leader that serves its rows has their locks. */
+  /**
+   * Ends once the leader has the locks of its rows. The first call of a tenure starts collecting.
+   */
   Step<Step.Ok> await(PartitionReplica leader) {
     PartitionIdentity identity = leader.metadata().identity().orElse(null);
     if (identity == null) {
@@ -127,6 +135,7 @@ public final class LockRecovery {
                     leader.term(),
                     identity,
                     last != null && last.covers(leader, identity) ? last.collected() : first));
+    // Only the caller whose step has entered the map starts the collection.
     if (tenure.collected().equals(next)) {
       locks.clear(identity::contains);
       Step<?> _ =

@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Serves the commits that take one log entry, on the leaders of this node. Thread-safe; blocks only
+ * Serves the commits that take one log entry, on the leaders of this node: a write in one
+ * partition, or a joint write in several partitions that share a Raft log. Thread-safe; blocks only
  * a {@link WaitingThread}.
  */
 record OnePhaseCalls(
@@ -44,17 +45,22 @@ record OnePhaseCalls(
     Routes routes = homes.routes();
     homes.admit(write.command().mutations(), leader);
     moveClockPast(write.after());
+    // A repeated write takes no locks: its first attempt may have been applied and have freed them.
     Step<?> locked =
         write.isRepeated()
             ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
             : lockCalls.lockWrites(leader, write.id(), write.command().mutations());
-    // A failed condition would carry the row to the coordinator.
+    // Replace the refusal of a failed condition, which would carry the row to the coordinator.
     return locked
         .then(any -> new Step<>(leader.write(write.command(), deadline)))
         .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
         .then(version -> written(write.id(), version.stamp().at(), routes));
   }
 
+  /**
+   * Logs a joint write. A refusal that certainly had no effect becomes {@code Reply.Aborted}, so
+   * that the coordinator tries two phases, unless a condition has failed.
+   */
   Step<Reply> writeJointly(PartitionReplica first, Call.Joint call, TimeLimit deadline) {
     Routes routes = homes.routes();
     JointWrites.Checked write = new JointWrites.Checked(call.command(), first);
@@ -71,7 +77,10 @@ record OnePhaseCalls(
                     : Step.done(new Reply.Aborted()));
   }
 
-  /** The fences come after each check, so that a new one voids the write. */
+  /**
+   * Checks and locks the share of each partition. The fences of table locks are tested after the
+   * share's check has begun, so a fence that is raised in between voids the write.
+   */
   private Step<?> check(Call.Joint call, JointWrites.Checked write) throws RefusedException {
     moveClockPast(call.after());
     Step<?> locked = Step.OK;

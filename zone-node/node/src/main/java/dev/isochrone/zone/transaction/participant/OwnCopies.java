@@ -55,7 +55,10 @@ record OwnCopies(SnapshotReads reads, HlcTimestamp upTo) {
     return Optional.of(found);
   }
 
-  /** The slots come first, so that the safe time covers them. */
+  /**
+   * Whether the replica has all versions of the rows up to {@code upTo}. It checks the slots first,
+   * so that the safe time, which it reads afterwards, covers them.
+   */
   private boolean hasAllVersions(
       PartitionReplica replica, Moments.Rows rows, List<StoredKey> keys) {
     return keys.stream().allMatch(key -> OwnSlots.checkCopied(replica, key).isEmpty())

@@ -47,7 +47,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
+/**
+ * Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks.
+ *
+ * <p>It passes reads, locks, commits in one phase, bulk rows and sequences on to other classes. It
+ * handles the steps of a two-phase commit itself, and the waits for standbys. In such a commit, the
+ * <b>primary</b> is the participant that keeps the <b>verdict</b>: the record that the transaction
+ * has committed. Over regions, a participant in another region, the <b>deputy</b>, keeps it too.
+ * These two are the <b>deciders</b>.
+ */
 public final class Participant {
 
   private static final Reply DONE = new Reply.Done(HlcTimestamp.MIN);
@@ -76,7 +84,7 @@ public final class Participant {
   private final BulkCalls bulkCalls;
   private final SequenceCalls sequenceCalls;
 
-  /** Finding them takes a pass over all tables. */
+  /** The standbys of this region. Cached, because finding them takes a pass over all tables. */
   private final Function<Directory, List<RegionEntry>> standbysBy;
 
   public Participant(
@@ -152,8 +160,9 @@ public final class Participant {
   }
 
   /**
-   * Waits until no cut can take away what a transaction has read. A prepare holds resolved times
-   * back, so two transactions that waited after preparing here could wait for each other.
+   * Waits until no cut can take away what a transaction has read. This comes before the prepare,
+   * because a prepare holds the resolved timestamp back: two transactions that waited after
+   * preparing could wait for each other.
    */
   private Step<Reply> awaitReads(PartitionReplica leader, HlcTimestamp upTo, TimeLimit deadline) {
     if (upTo.equals(HlcTimestamp.MIN)) {
@@ -183,7 +192,10 @@ public final class Participant {
         .then(at -> validate(leader, prepare, at.orElseThrow()));
   }
 
-  /** The part is prepared, so no refusal may invite the caller to send it again. */
+  /**
+   * Checks removed parents and scanned ranges, now that the prepare has locked them. Every refusal
+   * is a conflict, because a transient one would make the caller send the prepare again.
+   */
   private Step<Reply> validate(
       PartitionReplica leader, Call.Prepare prepare, HlcTimestamp preparedAt)
       throws RefusedException {
@@ -205,6 +217,10 @@ public final class Participant {
         .map(any -> DONE);
   }
 
+  /**
+   * Waits until every standby of this region has its versions up to a time, and refuses if one has
+   * not in time.
+   */
   private Step<Reply> awaitStandbys(
       PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
     Routes routes = homes.routes();
@@ -226,7 +242,10 @@ public final class Participant {
                 : Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
-  /** After a failback the standbys confirm any time, although the cut may have reverted it. */
+  /**
+   * Waits for the standbys, and refuses if the region has had a cut since the commit was routed.
+   * After a failback the standbys confirm any time, although that cut may have reverted the commit.
+   */
   private Step<Reply> awaitSurvival(
       PartitionReplica leader, Call.AwaitSurvival call, TimeLimit answerBy) {
     Origin region = homes.self().region().origin();
@@ -238,7 +257,9 @@ public final class Participant {
             refusal -> Step.refused(isCut.getAsBoolean() ? CUT : refusal));
   }
 
-  /** Closes a time in the idle partitions of a leader's log, which would wait for their timers. */
+  /**
+   * Makes all partitions of a leader's log close a time now; idle ones would wait for their timers.
+   */
   private void closeLog(PartitionReplica leader, HlcTimestamp upTo) {
     Layout layout = homes.self().region().layout();
     List<PartitionReplica> sharing =
@@ -252,8 +273,10 @@ public final class Participant {
   }
 
   /**
-   * Whether any change of standbys that the routes lack will freeze this log after the time. The
-   * next standbys then need that time before they take over.
+   * Whether the standbys' confirmation also holds after any later change of standbys. That is so if
+   * the log has closed the time, and this node knows of no change that the routes lack. Any such
+   * change then freezes this log after the time, and the next standbys must receive that freeze
+   * before they take over.
    */
   private boolean bindsNextStandbys(PartitionReplica leader, Routes routes, HlcTimestamp upTo) {
     PartitionMetadata log = leader.metadata();
@@ -270,6 +293,10 @@ public final class Participant {
             .formatted(standby, homes.gateway().localRegion()));
   }
 
+  /**
+   * Logs a step that ends a transaction, releases its locks, and builds the reply of {@code
+   * Call.Conclude}.
+   */
   private Step<Reply> conclude(
       PartitionReplica leader, TransactionCommand command, Optional<TransactionId> owner) {
     return switch (command) {
@@ -289,7 +316,8 @@ public final class Participant {
   }
 
   /**
-   * A primary that waits for its deputy keeps its locks, and writes its rows after the commit time.
+   * The reply to a COMMIT. A primary that still waits for its deputy stays prepared: it keeps its
+   * locks, and writes its rows only later.
    */
   private Reply committed(
       PartitionReplica leader,
@@ -302,7 +330,11 @@ public final class Participant {
     return at.isPresent() ? new Reply.Done(at.get()) : concluded(leader, id, owner, at);
   }
 
-  /** If the command found nothing to do, an earlier one may have ended the transaction. */
+  /**
+   * Releases the locks and tells how the transaction has ended. If the command found nothing to do,
+   * an earlier one may have ended it. The owner's locks stay unless it has committed, because it
+   * may try again.
+   */
   private Reply concluded(
       PartitionReplica leader,
       TransactionId id,
@@ -317,7 +349,10 @@ public final class Participant {
     return at.<Reply>map(Reply.Done::new).orElseGet(Reply.Unknown::new);
   }
 
-  /** Routing does not refuse a decision, so its rows can reach an heir too late. */
+  /**
+   * Whether the rows were written although this region may be failed over. No freeze refuses a
+   * decision, so its rows can reach the heir too late.
+   */
   private boolean isTooLate(Reply reply) {
     Routes routes = homes.routes();
     return reply instanceof Reply.Done
@@ -325,7 +360,9 @@ public final class Participant {
             || homes.checkFence(routes).isPresent());
   }
 
-  /** The heir may have completed the transaction. */
+  /**
+   * An abort in a failed-over region proves nothing: the heir may have completed the transaction.
+   */
   private boolean isAbortInFailedRegion(Reply reply) {
     return reply instanceof Reply.Aborted
         && homes.routes().isFailedOver(homes.self().region().origin());
@@ -345,8 +382,9 @@ public final class Participant {
   }
 
   /**
-   * A partition also answers for a decider that has merged into it, whatever it has prepared
-   * itself.
+   * Answers {@code Waiting} while this partition is prepared as a decider, {@code Done} if it has
+   * the verdict, and else {@code Aborted}. A prepare as an ordinary participant does not count,
+   * because the partition also answers for a decider that has merged into it.
    */
   private static Reply verdict(PartitionReplica decider, TransactionId id) {
     OpenTransactions open = decider.transactions();

@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Reads the copies of some homes for a fragment, on any replica. Thread-safe. */
+/**
+ * Reads this region's copies of the rows of some homes for a fragment, a part of a query's plan.
+ * Any replica can serve it, if it has all rows up to the call's moment. Thread-safe.
+ */
 public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.Compute call) {
   /** Refused unless the replica has all rows of the call's moment. Blocks. */
   public <T> T read(SnapshotReads.RangeReader<T> reader) throws RefusedException {

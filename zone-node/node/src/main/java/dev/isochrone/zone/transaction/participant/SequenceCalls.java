@@ -41,7 +41,10 @@ final class SequenceCalls {
   private static final Refusal HEIR_LAGS =
       Refusal.of(RefusalCode.NOT_READY, "a possible heir lacks writes of this region");
 
-  /** A time in which no other leader has served a counter, and it had no reason to jump. */
+  /**
+   * Identifies a period in which no other leader has served a counter, and nothing has given the
+   * counter a reason to jump. Each tenure gets a new, empty pool of values.
+   */
   private record Tenure(
       StoredKey counter,
       long epoch,
@@ -63,7 +66,10 @@ final class SequenceCalls {
     this.random = random;
   }
 
-  /** Only the order of the values depends on the lease. */
+  /**
+   * Hands out values. The leader's lease suffices, because a former leader could only break the
+   * order of the values, and never repeat one.
+   */
   Step<Reply> draw(PartitionReplica leader, Call.Draw call) {
     return Step.unless(leader.confirmLeadership(Consistency.LEASED))
         .then(any -> Step.done(new Reply.Drawn(poolOf(leader, call).draw(call.draw()))));
@@ -84,7 +90,10 @@ final class SequenceCalls {
     return pools.asMap().computeIfAbsent(tenure, any -> new ValuePool(random.getAsLong()));
   }
 
-  /** Skips regions that are away or get a copy of all rows, so that they stop no inserts. */
+  /**
+   * Waits until the possible heirs of this region have its versions up to a time. It skips regions
+   * that are away or get a copy of all rows, so that they stop no inserts.
+   */
   Step<Reply> awaitHeirs(PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
     Routes routes = homes.routes();
     List<Origin> heirs =
@@ -106,7 +115,10 @@ final class SequenceCalls {
     return peer != null && peer.state() == PeerProgress.State.ACTIVE && peer.copy().isEmpty();
   }
 
-  /** The heir of any transactional table counts, because the slowest one decides the cut. */
+  /**
+   * Whether another region may inherit rows of any transactional table from this one. All such
+   * tables count, because the slowest heir decides the cut for all.
+   */
   private boolean canInherit(Directory directory, Region other) {
     Region here = homes.gateway().localRegion();
     Optional<Region> preferred = Optional.of(other);

@@ -51,13 +51,23 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Reads the rows of a partition as of a time, on its leader. Thread-safe; blocks only a {@link
- * WaitingThread}.
+ * Reads the rows of a partition as of a transaction's snapshot, on its leader. Thread-safe; blocks
+ * only a {@link WaitingThread}.
  *
- * <p>The leader first closes that time in its log, then confirms that the rows are still its own,
- * and then waits for the prepares up to that time that write them. After these steps no version can
- * appear at or below the time, here or at a later home. So only a transaction's first read needs a
- * confirmed leader.
+ * <p>Before it reads, the leader makes sure that no version can still appear at or below that time,
+ * here or at a later home ({@code open}):
+ *
+ * <ol>
+ * <li>For a transaction's first read, it confirms that it leads, and raises the time to its log's
+ * last write. Later reads need no such confirmation.
+ * <li>It closes the time in its log.
+ * <li>It checks that the rows are still its own.
+ * <li>It waits for the prepares up to that time that write the rows.
+ * </ol>
+ *
+ * <p>The leader may read at a later time than it was asked for: if the rows came here later, if
+ * history does not reach back, or if the time falls into a cut or patch. The reply names the time,
+ * and the coordinator then moves its snapshot.
  */
 public record SnapshotReads(
     Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
@@ -67,13 +77,14 @@ public record SnapshotReads(
 
   private static final int SHORT_SCAN_ROWS_MAX = 256;
 
-  /** A scan passes rows of other homes, so this bounds its time. */
+  /** The most keys that one page of a scan examines, including skipped rows of other homes. */
   private static final int EXAMINED_MAX = 10_000;
 
   /**
    * A time to read at.
    *
-   * @param floor the least time for which history can answer
+   * @param floor the earliest time as of which the leader can tell that the rows were the same
+   * @param confirmed the partitions whose acknowledged writes the time covers
    */
   public record View(HlcTimestamp at, HlcTimestamp floor, Confirmed confirmed) {
 
@@ -108,7 +119,7 @@ public record SnapshotReads(
         .then(view -> get(leader, get.keys(), view));
   }
 
-  /** The newest versions of rows that no prepare has locked. */
+  /** Reads the newest versions of rows. The caller has waited for the prepares that write them. */
   Step<Reply> newest(PartitionReplica leader, List<StoredKey> keys) throws RefusedException {
     HlcTimestamp floor = HlcTimestamp.MIN;
     for (int id : keys.stream().map(StoredKey::tableId).distinct().toList()) {
@@ -151,7 +162,10 @@ public record SnapshotReads(
             .then(any -> awaitReadable(leader, view, moment.covers(), keys, ranges)));
   }
 
-  /** One confirmation holds for all partitions that share the log. */
+  /**
+   * A time that covers the acknowledged writes of all partitions that share the leader's log,
+   * because one confirmation of the leader holds for all of them.
+   */
   private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
     HlcTimestamp at =
         atLeast
@@ -168,7 +182,7 @@ public record SnapshotReads(
                       && other.checkServing().isEmpty()
                       && !other.isAdopting());
       if (member.isPresent()) {
-        // The slots come first, so that the time covers their arrival.
+        // Read the slots before the times, so that the time covers the arrival of these slots.
         member.get().metadata().identity().ifPresent(own -> slots.addAll(own.slots()));
         at = at.max(member.get().lastChange()).max(member.get().arrivals().latest());
         confirmed.add(partition.id());
@@ -178,7 +192,10 @@ public record SnapshotReads(
     return new View(at, HlcTimestamp.MIN, new Confirmed(confirmed, namesSlots ? slots : List.of()));
   }
 
-  /** A promise in the leader's memory would not bind the next leader. */
+  /**
+   * Closes a time by a log entry, unless it is closed already. A promise in the leader's memory
+   * would not bind the next leader.
+   */
   private Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
     return isClosed(leader, at) ? Step.OK : mark(leader, at);
   }
@@ -187,6 +204,9 @@ public record SnapshotReads(
     return !at.isAfter(replica.metadata().time().closed()) || isClosedInLog(replica, at);
   }
 
+  /**
+   * Whether an entry of another partition in the same log has closed the time for this one, too.
+   */
   private boolean isClosedInLog(PartitionReplica leader, HlcTimestamp at) {
     return FormatFeature.LOG_TIMES.isOn(environment.formatLevel())
         && Iterables.any(
@@ -209,7 +229,8 @@ public record SnapshotReads(
   }
 
   /**
-   * Makes rows readable at a closed time, or at the later time from which the leader knows them.
+   * Admits the rows, raises the closed time where the leader can't answer for it, and waits for the
+   * prepares up to the resulting time.
    */
   private Step<View> awaitReadable(
       PartitionReplica leader,
@@ -254,8 +275,8 @@ public record SnapshotReads(
   }
 
   /**
-   * The time since which a replica's history can answer for a table, if it can for this closed
-   * time. Empty if {@link #awaitReadable} would raise that time.
+   * The floor for a read at this closed time, as in {@code View}. Empty if {@link #awaitReadable}
+   * would raise that time.
    */
   Optional<HlcTimestamp> findFloor(PartitionReplica replica, int table, HlcTimestamp at)
       throws RefusedException {
@@ -276,8 +297,11 @@ public record SnapshotReads(
   }
 
   /**
-   * Raises a time within a patch to its publication if history lacks the old rows, or if the time
-   * is after the seal. A leader may have named such a time after the commit was acknowledged.
+   * Raises a time that lies between the start of a patch and its publication to the publication, in
+   * two cases. History may lack the rows from before the patch. Or the time is after the seal,
+   * which stops strong reads of the old rows: a leader may have named such a time after the commit
+   * was acknowledged. Any other time is only raised to the earliest one that the table's patches
+   * allow.
    */
   private static HlcTimestamp afterPatch(
       PartitionReplica leader, Visibility visibility, HlcTimestamp at) {
@@ -302,7 +326,9 @@ public record SnapshotReads(
   }
 
   /**
-   * Raises a time above the writes that others may have acknowledged for rows that are here now.
+   * Raises a time to the arrival of the table's rows at this replica, by a move, split or merge.
+   * Their former leader may have acknowledged writes up to then. A time that already covers the
+   * whole region need not rise for splits and merges.
    */
   private HlcTimestamp afterArrival(RowArrivals arrivals, int table, HlcTimestamp at, Covers covers)
       throws RefusedException {
@@ -316,7 +342,10 @@ public record SnapshotReads(
     return at.max(covers == Covers.REGION ? arrivals.ofDepartures() : arrivals.ofSlots());
   }
 
-  /** A snapshot from before a split waits for the history of the rows, so that it need not move. */
+  /**
+   * The time back to which a table's history reaches. While the history of newly arrived slots is
+   * being copied, it refuses an earlier snapshot for now, so that the snapshot need not move.
+   */
   private static HlcTimestamp floor(PartitionReplica leader, int table, HlcTimestamp at)
       throws RefusedException {
     RowHistory history = leader.store().history();
@@ -327,8 +356,8 @@ public record SnapshotReads(
   }
 
   /**
-   * The end of the last cut, if a snapshot at this time could mix what the failed region had with
-   * what its heirs have.
+   * The end of the last cut that this time falls into; MIN if there is none. A snapshot between a
+   * cut and its end could mix what the failed region had with what its heirs have.
    */
   private HlcTimestamp afterCuts(HlcTimestamp at) {
     HlcTimestamp end = HlcTimestamp.MIN;
@@ -339,8 +368,8 @@ public record SnapshotReads(
   }
 
   /**
-   * Most rows have not changed since the snapshot, so their newest versions need no other thread if
-   * they are in memory.
+   * Reads rows as of a view. Most rows have not changed since the snapshot, so it first tries their
+   * newest versions on this thread, if it may. Otherwise a disk thread reads them from history.
    */
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
@@ -463,14 +492,20 @@ public record SnapshotReads(
     return read(leader, List.of(range), at, reader);
   }
 
-  /** A store can have rows that it has given away, or does not serve yet. */
+  /**
+   * Limits a range by tuple to its slots, because a store can have rows that it has given away, or
+   * does not serve yet.
+   */
   private static RowCursor.Filter inSlots(Call.Range range, RowCursor.Filter atHome) {
     return range.keys().isByTuple()
         ? key -> range.slots().contains(key.slot().orElseThrow()) && atHome.test(key)
         : atHome;
   }
 
-  /** Other leaders return the rows that a scan by tuple passes, and those may be all it needs. */
+  /**
+   * How many keys a page may examine. A scan by tuple gets few: the rows that it skips come from
+   * other leaders, and those may be all that the caller needs.
+   */
   private static long examinedMax(Call.Scan scan) {
     return scan.range().keys().isByTuple()
         ? Math.min(EXAMINED_MAX, 64 + 4L * scan.rowsMax())

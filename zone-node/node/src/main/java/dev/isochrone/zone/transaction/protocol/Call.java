@@ -25,7 +25,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request to the leader of a partition, or to the coordinator of a transaction. */
+/**
+ * A request to the leader of a partition, or to the coordinator of a transaction.
+ *
+ * <p>The comments use these words. A <b>fragment</b> is a part of a query's plan that runs at the
+ * partitions. In a two-phase commit, the <b>primary</b> is the participant that keeps the
+ * <b>verdict</b>, the record that the transaction has committed. A commit over regions also has a
+ * <b>deputy</b>, a participant in another region that keeps the verdict too, and leaves each
+ * region's writes with its standby as an <b>intent</b>. A call that "needs" a name in capitals may
+ * be sent only once that format feature is on.
+ */
 public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
   default boolean isLogged() {
@@ -41,15 +50,22 @@ public sealed interface Call {
 
   /** The moment to read at. The leader may read at a later one, and says so. */
   record Moment(HlcTimestamp at, Covers covers) {
-    /** Whose writes from before the transaction the moment is known to cover. */
+    /** Which acknowledged writes from before the transaction the moment is known to cover. */
     public enum Covers {
-      /** The leader must confirm that it leads, and raise the moment to its log's last write. */
+      /**
+       * None. The leader must confirm that it leads, and raise the moment to its log's last write.
+       */
       NOTHING,
-      /** The same, but its lease suffices. It needs {@code LEASED_SNAPSHOTS}. */
+      /**
+       * Like {@code NOTHING}, but the leader's lease suffices. It needs {@code LEASED_SNAPSHOTS}.
+       */
       NOTHING_LEASED,
-      /** The leader raises the moment if it may have got slots since. */
+      /** Those of this partition. The leader raises the moment if it may have got slots since. */
       PARTITION,
-      /** Splits, merges and new replicas don't raise it. It needs {@code LOCK_MODES}. */
+      /**
+       * Those of the whole region, so splits, merges and new replicas don't raise the moment. It
+       * needs {@code LOCK_MODES}.
+       */
       REGION
     }
 
@@ -66,8 +82,9 @@ public sealed interface Call {
   /**
    * The rows of a range that have their home in the leader's region.
    *
-   * @param homes the leader's directory must have the same
-   * @param slots those whose rows belong to a range by tuple; all for a range by slot
+   * @param homes the leader's directory must have the same version
+   * @param slots for a range by tuple (in the order of primary keys), the slots whose rows belong
+   * to it. For a range in the stored order, all slots
    */
   record Range(StoredKeyRange keys, HomesVersion homes, SlotRange slots) {
     public Range {
@@ -92,10 +109,10 @@ public sealed interface Call {
   /**
    * What all calls of one fragment share.
    *
-   * @param colocated the ids of the tables in which it looks up rows
+   * @param colocated the ids of the tables in which the fragment looks up rows
    * @param rowsMax an output may end after so many rows
-   * @param copied the homes whose local copies it reads, on any replica; their newest versions at
-   *     the moment {@code MAX}. Empty if it runs at the rows' home
+   * @param copied empty if the fragment runs at the rows' home. Otherwise the homes whose local
+   * copies it reads, on any replica; the moment {@code MAX} then reads their newest versions
    */
   record Job(
       FragmentId id,
@@ -141,7 +158,8 @@ public sealed interface Call {
   /**
    * Reads rows without locks. Answers with {@link Reply.Rows}.
    *
-   * @param lastPatch as the caller knows it. The rows of a later one may need newer definitions
+   * @param lastPatch the last patch of these tables that the caller knows. A leader that knows a
+   * later one refuses, because its rows may need newer definitions
    */
   record Get(List<StoredKey> keys, Moment moment, HlcTimestamp lastPatch) implements Call {}
 
@@ -171,7 +189,8 @@ public sealed interface Call {
    * or with {@link Reply.Waiting} and the holders; the next call keeps the place in the queue.
    *
    * @param patience how long to wait for a row before answering; zero skips the locked rows
-   * @param skipsAbsent whether it also skips them if one is not known to exist
+   * @param skipsAbsent whether to skip the locked rows, too, if the row to wait for is not known to
+   * exist
    * @param needsLeader whether the leader must confirm that it still leads
    */
   record Acquire(
@@ -184,7 +203,8 @@ public sealed interface Call {
       implements Call {}
 
   /**
-   * The same before {@code LOCK_MODES}, in the mode WRITE. Its rows are in a {@link Reply.Rows}.
+   * {@code Acquire} in the mode WRITE, for clusters without {@code LOCK_MODES}. Answers with {@link
+   * Reply.Rows} or {@link Reply.Waiting}.
    */
   record Lock(TransactionId id, List<StoredKey> keys) implements Call {}
 
@@ -207,11 +227,12 @@ public sealed interface Call {
   record Visit(TransactionId id) implements Call {}
 
   /**
-   * Waits for the prepares that write a table. Answers with a {@link Reply.Rows} without rows,
-   * whose {@code since} is the table's last write. It needs {@code NAMED_LOCKS}.
+   * Asks when a table was last written, for the holder of a table lock. The leader first waits for
+   * the prepares that write the table. Answers with a {@link Reply.Rows} without rows, whose {@code
+   * since} is that time. It needs {@code NAMED_LOCKS}.
    *
-   * @param hasSkipped whether the lock has skipped a node. Then the leader first learns the fences,
-   *     and the time before it had its slots counts as a write
+   * @param hasSkipped whether the lock was granted without the consent of a silent node. The leader
+   * then first learns to refuse that node's writes, and counts the arrival of its slots as a write
    */
   record LastWrite(int tableId, boolean hasSkipped) implements Call {}
 
@@ -251,10 +272,12 @@ public sealed interface Call {
    * Prepares a part, and then confirms that its ranges have not changed. Answers with {@link
    * Reply.Done}.
    *
-   * @param owner holds the locks; the command has another id if the commit may be repeated
-   * @param unchecked rows that no other commit may have checked after these times
+   * @param owner the transaction that holds the locks. The command has another id if the commit may
+   * be repeated
+   * @param unchecked the parent rows that the commit removes, each with the time of the search for
+   * its children. No other commit may have checked them since
    * @param awaited the leader first waits for this time as for {@link AwaitStandbys}. Any other
-   *     than MIN needs {@code SHORT_COMMITS}
+   * than MIN needs {@code SHORT_COMMITS}
    */
   record Prepare(
       TransactionCommand.Prepare command,

@@ -30,10 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes calls and replies between nodes.
+ * Encodes calls and replies between nodes. The first byte is the kind.
  *
- * <p>Calls from 16 on need format level 4, as do the optional last fields of gets, scans, prepares
- * and conclusions. That of a write needs level 5, as do the calls from 32 on.
+ * <p>Calls of kind 16 and above need format level 4, as do the optional last fields of gets, scans,
+ * prepares and conclusions. The optional last field of a write needs level 5, as do the calls of
+ * kind 32 and above.
  */
 public final class CallCodec {
   private static final List<Covers> COVERS =

@@ -114,7 +114,7 @@ public final class Calls {
     return started;
   }
 
-  /** Sends a call that recovery makes up for if it gets lost. */
+  /** Sends a call without waiting for its answer. Recovery must make up for it if it gets lost. */
   public void tell(OriginPartition to, Call call) {
     var _ = toLeader(to, call, in(ATTEMPT_MAX));
   }
@@ -162,7 +162,9 @@ public final class Calls {
                 : Step.refused(refusal));
   }
 
-  /** The same for a statement, which gives up within a second on a region that is away. */
+  /**
+   * Like {@code repeat}, but it gives up within a second on a region that is away. For statements.
+   */
   public <T> Step<T> repeatUnlessAway(
       Predicate<Refusal> isWorthIt, TimeLimit deadline, Step.Start<T> attempt) {
     return repeat(AwayRefusals.impatient(isWorthIt, gateway.ticker()), deadline, attempt);

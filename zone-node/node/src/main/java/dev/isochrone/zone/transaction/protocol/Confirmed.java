@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The partitions of a log whose acknowledged writes are all up to the time of a reply.
+ * The partitions, all of one log, whose acknowledged writes the time of a reply covers.
  *
- * @param slots those that they served, whatever the layout said; none without {@code LOCK_MODES}
+ * @param slots the slots that these partitions served, even if the directory's layout differs; none
+ * without {@code LOCK_MODES}
  */
 public record Confirmed(List<Integer> partitions, List<SlotRange> slots) {
   public static final Confirmed NONE = new Confirmed(List.of(), List.of());
 
-  /** No partition has this id. The bounds of the slots follow it. */
+  /** In the encoded list of partitions, this unused id marks that ranges of slots follow. */
   private static final int SLOTS = 0xFFFF;
 
   void write(ByteWriter out) {

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What transactions must know of SQL's table and advisory locks. Thread-safe; never blocks. */
+/**
+ * What transactions must know of SQL's table and advisory locks. If a table lock is granted without
+ * the consent of a silent node, a <b>fence</b> refuses that node's writes to the table.
+ * Thread-safe; never blocks.
+ */
 public interface NamedLocks {
   /** For a node without SQL. */
   NamedLocks NONE = new NamedLocks() {};

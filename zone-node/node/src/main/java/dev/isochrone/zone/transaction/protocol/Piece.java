@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rows that a fragment has yet to read.
+ * Rows of one table that a fragment, a part of a query's plan, has yet to read.
  *
+ * @param partition the partition that has the rows; meaningless until the piece is routed
  * @param slots contain the keys
- * @param skip how many of the rows that the first row's joins give were in earlier pages
+ * @param skip how many of the joined rows of the first row were already in earlier pages
  */
 public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long skip) {
   /** The rows of a range, before they are routed. */
@@ -64,7 +65,12 @@ public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long sk
     return StoredKeyRange.ofSlots(tableId, new Slot(slots.first()), new Slot(slots.last()));
   }
 
-  /** What remains after a page whose last row had this key. */
+  /**
+   * What remains after a page whose last row had this key.
+   *
+   * @param unfinished 0 if that row is complete. Otherwise the number of its joined rows so far,
+   * and the rest begins with that row again
+   */
   public Piece after(StoredKey key, long unfinished) {
     return new Piece(
         partition,
@@ -73,7 +79,10 @@ public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long sk
         unfinished);
   }
 
-  /** Groups pieces into pages. Those within one slot each share the page of their partition. */
+  /**
+   * Groups pieces into the pages that read them. Pieces of a single slot with nothing to skip share
+   * one page for each partition; any other piece has its own.
+   */
   public static List<List<Piece>> pages(List<Piece> pieces) {
     Map<Object, List<Piece>> pages = new LinkedHashMap<>();
     for (Piece piece : pieces) {

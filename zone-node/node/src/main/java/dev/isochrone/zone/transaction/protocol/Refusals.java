@@ -43,8 +43,9 @@ public final class Refusals {
   }
 
   /**
-   * Ends a transaction that has waited in vain for a leader or standby. The delay sets it apart
-   * from a conflict that a new snapshot would avoid.
+   * The conflict for a transaction that has waited in vain for a leader or standby. Its delay
+   * before a retry tells it apart from a real conflict, which a new snapshot would avoid; see
+   * {@code isOutage}.
    */
   public static Refusal gaveUp(String cause) {
     return Refusal.later(RefusalCode.TRANSACTION_CONFLICT, cause, Duration.ofMillis(20));

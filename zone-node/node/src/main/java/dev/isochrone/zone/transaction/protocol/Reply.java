@@ -17,9 +17,12 @@ import java.util.Optional;
 /** The answer to a {@link Call}. */
 public sealed interface Reply {
   /**
-   * The versions that rows had at a time, with deletions.
+   * The versions that rows had at a time. A get also returns tombstones.
    *
-   * @param since the rows were the same from this time on
+   * @param at the time as of which the leader has read
+   * @param since the rows were the same from this time until {@code at}
+   * @param confirmed the partitions whose acknowledged writes {@code at} covers; none unless the
+   * leader was asked to confirm that
    * @param cutAfter the last key that was read, if the answer had no room for all
    */
   record Rows(
@@ -41,10 +44,11 @@ public sealed interface Reply {
   }
 
   /**
-   * The outputs of a fragment for a part of its pieces. The times are as in {@link Rows}.
+   * The outputs of a fragment for the part of its pieces that it has read. The times are as in
+   * {@link Rows}.
    *
-   * @param covered that part, if the call needs digests
-   * @param rest the other part
+   * @param covered the part that was read, if the call needs digests
+   * @param rest the part that is still unread
    */
   record Computed(
       HlcTimestamp at,

@@ -44,7 +44,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Finds the partitions of a transaction's rows and ranges in one directory. Pure. */
+/**
+ * Answers a transaction's questions to one version of the directory: where its rows and ranges are,
+ * and whether they may have moved. Pure.
+ */
 public record Routes(Directory directory) {
   /** So many of the longest keys fit into a message. */
   public static final int KEYS_PER_CALL = 512;
@@ -56,17 +59,17 @@ public record Routes(Directory directory) {
     return locate(Placement.place(directory, table(key.tableId()), keyOf(key)).orThrow());
   }
 
-  /** The same for any table. A multi-master row is in the region that serves the writer. */
+  /** Locates a row of any table. A multi-master row is in the region that serves the writer. */
   public LocatedRow locate(StoredKey key, Region writer) throws RefusedException {
     return locate(place(table(key.tableId()), keyOf(key), writer));
   }
 
-  /** The same for a key that is placed again only if the directory has changed. */
+  /** Locates a placed key. It is placed again only if the directory has changed. */
   public LocatedRow locate(PlacedKey key) throws RefusedException {
     return isOf(key.directory()) ? locate(key.place()) : locate(key.stored());
   }
 
-  /** The same for a place that this directory has given. */
+  /** Locates a row whose place is from this directory. */
   public LocatedRow locate(RowPlace place) throws RefusedException {
     return new LocatedRow(
         directory,
@@ -153,7 +156,10 @@ public record Routes(Directory directory) {
     return group(rows);
   }
 
-  /** The same for keys that are placed. */
+  /**
+   * Groups keys that are already placed by partition, in the same order as the other {@code
+   * batches}.
+   */
   public List<Batch> batches(SortedMap<StoredKey, PlacedKey> keys) throws RefusedException {
     List<LocatedRow> rows = new ArrayList<>(keys.size());
     for (PlacedKey key : keys.values()) {
@@ -185,8 +191,10 @@ public record Routes(Directory directory) {
   }
 
   /**
-   * Whether rows of a table may have moved since then. Loads and DDL raise the version, but move
-   * none.
+   * Whether rows of a table may have moved since a version of the homes. Loads and DDL raise that
+   * version, but move no rows, so a different version alone is not enough. Rows may have moved if a
+   * region was removed, this directory is older than that version or was restored, a failover since
+   * then is open, or the table has had a relocation or a move since.
    */
   public boolean hasMoved(TableSpec table, HomesVersion since) {
     int version = since.homeVersion();
@@ -221,7 +229,10 @@ public record Routes(Directory directory) {
         || directory.table(tableId).filter(TableSpec::isRelocated).isPresent();
   }
 
-  /** No rows of the table have moved at a later home version. It visits each of its moves. */
+  /**
+   * The last home version at which rows of the table may have moved; 0 if none have, and {@code
+   * MAX_VALUE} during a failover or departure. It visits each of the table's moves.
+   */
   public int lastMove(TableSpec table) {
     if (isUnsettled()) {
       return Integer.MAX_VALUE;
@@ -241,7 +252,7 @@ public record Routes(Directory directory) {
         || directory.departures().stream().anyMatch(Departure::isPending);
   }
 
-  /** The first partition that has the same log. */
+  /** The partition that stands for this partition's Raft log. Partitions can share a log. */
   public OriginPartition log(OriginPartition partition) {
     return directory
         .origin(partition.origin())
@@ -289,7 +300,10 @@ public record Routes(Directory directory) {
         .orElse(partition);
   }
 
-  /** Whether a partition will never answer again. One that has merged or left had no prepares. */
+  /**
+   * Whether a partition will never answer again, because it has merged, or its region is lost or
+   * removed. A partition that has merged or left in order had no prepares.
+   */
   public boolean isGone(OriginPartition partition) {
     Origin origin = partition.origin();
     Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);

@@ -18,7 +18,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Work that ends with a value or a refusal. A refusal skips the steps that follow. */
+/**
+ * Asynchronous work that ends with a value or a refusal: a future of an {@code Outcome}, with
+ * methods to chain further work. A refusal skips the steps that follow, as an exception would,
+ * until {@code orElse} or {@code handle} takes it. A step is already running when the caller gets
+ * it; a {@code Start} is work that has yet to begin.
+ */
 public record Step<T>(CompletableFuture<Outcome<T>> future) {
   /** The value of a step that has none. */
   public enum Ok {

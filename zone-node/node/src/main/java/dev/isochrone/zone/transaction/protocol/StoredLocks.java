@@ -22,9 +22,10 @@ import java.util.Optional;
  * The row locks that a large transaction has moved from memory into the hidden tables of its
  * patches. Pure.
  *
- * <p>A lock is a row whose key continues that of the locked row, as a chunk's does. So it has the
- * same home and slot, follows splits, and reaches the heirs. The key also names the mode, so a lock
- * is never overwritten, and a commit only has to check that some keys are absent.
+ * <p>A lock is a row whose key is that of the locked row plus one more component, as with the
+ * chunks of a large value. So it has the same home and slot, follows splits, and reaches the heirs.
+ * That component names the mode, so a lock is never overwritten, and another commit only has to
+ * check that some keys are absent.
  */
 public final class StoredLocks {
   private static final List<RowLockMode> MODES =
@@ -42,9 +43,10 @@ public final class StoredLocks {
         || row.tuple().length() + SUFFIX_BYTES_MAX > KeyTuple.BYTES_MAX) {
       return Optional.empty();
     }
+    // Only four modes are stored, so take the weakest of them that covers this one.
     int number = Iterables.indexOf(MODES, stored -> stored.covers(mode));
     List<KeyPart> parts = new ArrayList<>(Routes.keyOf(row).parts());
-    // A chunk's part begins with the name of a field, which is never a null character.
+    // The null character sets a lock apart from a chunk, whose part begins with a field's name.
     parts.add(new KeyPart.Text("\0" + number + KeyTuple.CHUNK_SUFFIX));
     return Optional.of(new Key(parts));
   }

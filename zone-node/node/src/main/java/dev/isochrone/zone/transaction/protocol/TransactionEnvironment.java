@@ -35,7 +35,8 @@ public interface TransactionEnvironment {
   CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id);
 
   /**
-   * Has the global directory take a later home version, for the sake of this transaction's holds.
+   * Has the global directory raise the home version. That ends the holds of this transaction, which
+   * keep writers from a table until the next freeze.
    */
   CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id);
 
@@ -50,7 +51,9 @@ public interface TransactionEnvironment {
   /** Runs reads that may block on the disk. It may reject them. */
   Executor disk();
 
-  /** The same for the files of large transactions, for which the reads of others must not wait. */
+  /**
+   * Runs the file operations of large transactions, for which the reads of others must not wait.
+   */
   default Executor spills() {
     return disk();
   }

@@ -11,7 +11,14 @@ import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gets the rulings of the global directory for one node. Thread-safe; never blocks. */
+/**
+ * Lets the global directory decide transactions that are in doubt. Thread-safe; never blocks.
+ *
+ * <p>A commit over regions is decided by two participants in different regions, its primary and its
+ * deputy. If one of them is silent or lost, a partition <b>appeals</b>: it proposes an outcome, and
+ * the directory records the first proposal as the <b>ruling</b>. Before each proposal, the primary
+ * or deputy logs a <b>promise</b>, which keeps a deputy from committing afterwards.
+ */
 public final class Appeals {
   private static final int ATTEMPTS_MAX = 3;
 
@@ -26,7 +33,10 @@ public final class Appeals {
 
   private final TransactionEnvironment environment;
 
-  /** From the directory's last answer. An outdated number only costs another attempt. */
+  /**
+   * How many rulings the directory has dropped, as of its last answer. An outdated number only
+   * costs another attempt.
+   */
   private volatile long drops;
 
   public Appeals(TransactionEnvironment environment) {
@@ -39,8 +49,10 @@ public final class Appeals {
   }
 
   /**
-   * A proposal can arrive after the transaction has ended, and its ruling is dropped. The directory
-   * ignores it then, because its number of drops is from before the promise.
+   * Logs the promise, and then proposes. A delayed proposal could arrive after the transaction has
+   * ended and its ruling was dropped, and must not become a second ruling. So the proposal has the
+   * number of drops from before the promise, and the directory ignores it if that number has
+   * changed.
    */
   private Step<Reply> run(Appeal appeal, int attemptsLeft) {
     var proposal = new Ruling.Proposal(appeal.id(), appeal.wanted(), drops, appeal.homeVersion());

@@ -48,9 +48,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Takes the inherited rows of one partition back to the cut of a failover, and then completes the
- * transactions over regions for which the partition has intents. It may be interrupted and repeated
- * at any point. Never blocks.
+ * An heir's work for the cut of a failover, in one partition. It may be interrupted and repeated at
+ * any point. Never blocks.
+ *
+ * <ol>
+ * <li>It learns which of the partition's intents have committed. An <b>intent</b> has the writes
+ * that a commit over regions has left with the standby of the failed region.
+ * <li>It takes the inherited rows of transactional tables back to the cut. The undone versions
+ * become conflict records, unless the next step writes them again.
+ * <li>It completes the committed intents by writing their rows.
+ * </ol>
  */
 record CutRevert(
     PartitionReplica leader,
@@ -69,7 +76,7 @@ record CutRevert(
         .then(any -> answer(slots));
   }
 
-  /** In the order of their commits. */
+  /** The committed intents with inherited rows, in the order of their commits. */
   private Step<List<Redo>> findCommitted() {
     PartitionIdentity own = leader.metadata().identity().orElseThrow();
     return Step.all(leader.transactions().intents().stream().map(each -> findCommitted(own, each)))
@@ -102,6 +109,7 @@ record CutRevert(
   }
 
   private Step<Step.Ok> revertAll(List<Redo> redos) {
+    // With a cut at MAX, the operator keeps all that the heirs have.
     if (cut.at().orElseThrow().equals(HlcTimestamp.MAX)) {
       return Step.OK;
     }
@@ -129,7 +137,8 @@ record CutRevert(
 
   private Step<Step.Ok> revert(Home home, LostVersions lost, Set<RowVersion.CauseOf> completed)
       throws RefusedException {
-    // A row that moved to the failed region may return to the last write of its former home.
+    // A row that had moved to the failed region may go back to the last write of its home before
+    // that, so this write must have arrived.
     Checks.require(new Ownership(home.region(), routes.directory(), leader.metadata()).check(home));
     return Step.on(environment.disk(), () -> Step.done(nextCommand(lost, completed)))
         .then(command ->
@@ -138,6 +147,10 @@ record CutRevert(
                 : log(command.get(), HlcTimestamp.MIN).then(any -> revert(home, lost, completed)));
   }
 
+  /**
+   * The command for the next lost versions; empty at the end. It undoes each row whose newest
+   * version is lost, and records every lost version whose commit is not among the completed ones.
+   */
   private Optional<TransactionCommand.Revert> nextCommand(
       LostVersions lost, Set<RowVersion.CauseOf> completed) throws RefusedException {
     List<Rewrite> rewrites = new ArrayList<>();
@@ -173,6 +186,11 @@ record CutRevert(
     return previous;
   }
 
+  /**
+   * Writes the rows of an intent, unless they already have this content or a later one. It also
+   * stores receipts, so that the failed region's own versions of these writes don't count as lost
+   * when they arrive.
+   */
   private Step<Step.Ok> complete(Redo redo) throws RefusedException {
     boolean hasReceipts = FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
     Stamp committed = new Stamp(redo.at(), routes.region(cut.region()).origin());
@@ -195,7 +213,7 @@ record CutRevert(
         : log(new TransactionCommand.Revert(rewrites, List.of(), receipts), redo.at());
   }
 
-  /** An operator may have decided meanwhile to keep all. */
+  /** Logs a command unless the cut has changed, as when an operator has decided to keep all. */
   private Step<Step.Ok> log(TransactionCommand.Revert command, HlcTimestamp after) {
     return homes.routes().versions().openCuts().contains(cut)
         ? Participant.logged(leader.log(command, after)).map(any -> Step.Ok.OK)

@@ -40,7 +40,7 @@ public final class Cuts {
   private static final Refusal RUNNING =
       Refusal.of(RefusalCode.NOT_READY, "a partition still reverts rows");
 
-  /** A revert, which may outlast many questions. Its answer stays true. */
+  /** A running or finished revert, which can outlast many of the controllers' calls. */
   private record Run(Cut cut, int homeVersion, List<SlotRange> slots, Step<CutAnswer> answer) {}
 
   private final Homes homes;
@@ -86,7 +86,11 @@ public final class Cuts {
                 outcome -> outcome));
   }
 
-  /** Without a first copy the time would be MIN, and all heirs would revert every row. */
+  /**
+   * The time up to which this partition has the failed region's transactions whole. A new region
+   * that still lacks its first copy of those rows refuses: its time would be MIN, and all heirs
+   * would revert every row.
+   */
   private HlcTimestamp proposeTime(Region failed, Routes routes, PartitionMetadata metadata)
       throws RefusedException {
     var ownership = new Ownership(homes.gateway().localRegion(), routes.directory(), metadata);
@@ -100,7 +104,10 @@ public final class Cuts {
     return OriginFrontier.resolved(metadata, routes.region(failed).origin());
   }
 
-  /** Joins the partition's present revert, or starts one. A refused one is reported once. */
+  /**
+   * Joins the partition's revert, or starts a new one if the cut, home version or slots have
+   * changed. A revert that has failed is reported once, and the next call starts again.
+   */
   private synchronized Step<CutAnswer> revertOnce(
       int partition, CutRevert revert, List<SlotRange> slots) {
     Run run = runs.get(partition);

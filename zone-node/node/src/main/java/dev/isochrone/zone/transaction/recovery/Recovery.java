@@ -50,9 +50,14 @@ import org.jspecify.annotations.Nullable;
  *   a promise                  the primary      releases it in the same case
  * </pre>
  *
- * A wrong suspicion costs only the transaction, because the primary's log orders the abort and the
- * commit. If a primary or deputy is silent for ten seconds, {@link Verdicts} appeals to the global
- * directory. Call {@link #tick} from one thread; it never blocks.
+ * <p>The <b>primary</b> is the participant that keeps the <b>verdict</b>, the record that a
+ * transaction has committed. Over regions, the <b>deputy</b> in another region keeps it too, and
+ * standbys keep the writes as <b>intents</b>. A <b>hold</b> keeps writers from an empty table until
+ * the next freeze. A <b>promise</b> is logged before an appeal to the global directory.
+ *
+ * <p>Wrongly taking a coordinator for dead costs only the transaction, because the primary's log
+ * orders the abort and the commit. If a primary or deputy is silent for ten seconds, {@link
+ * Verdicts} appeals to the global directory. Call {@link #tick} from one thread; it never blocks.
  */
 public final class Recovery {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -226,6 +231,7 @@ public final class Recovery {
         .then(yes -> yes ? Step.OK.always(() -> locks.release(id)) : Step.OK);
   }
 
+  /** Whether the coordinator no longer knows the transaction, or has been silent for too long. */
   private Step<Boolean> isAbandoned(TransactionId id, Watch watch) {
     return calls
         .status(id, calls.in(CALL_MAX))
@@ -237,7 +243,11 @@ public final class Recovery {
             unreachable -> Step.done(watch.silenceLimit.isExpired()));
   }
 
-  /** A deputy that has promised needs a ruling, even if its primary answers again. */
+  /**
+   * Tries to end a prepare. A hold waits for a later home version, the primary asks the
+   * coordinator, and any other participant asks the primary. A deputy that has promised needs a
+   * ruling, even if its primary answers again.
+   */
   private Step<?> settle(
       OriginPartition own, TransactionCommand.Prepare prepare, boolean hasPromised, Watch watch) {
     TransactionId id = prepare.id();
@@ -251,7 +261,8 @@ public final class Recovery {
           .ask(own, prepare, hasPromised || watch.doubtLimit.isExpired())
           .then(verdict -> follow(own, id, verdict));
     }
-    // A cut waits for the verdict, and the coordinator may wait for the failed region.
+    // Abort if a cut has opened since the prepare was routed. The cut waits for this verdict, and
+    // the coordinator may be waiting for the failed region.
     if (calls.routes().versions().openCuts().stream()
         .anyMatch(cut -> cut.since() > prepare.deciders().homeVersion())) {
       return follow(own, id, new Reply.Aborted());
@@ -273,7 +284,10 @@ public final class Recovery {
         .then(reply -> Step.done(reply).always(settled::increment));
   }
 
-  /** A primary ignores an abort while it has a verdict. */
+  /**
+   * Ends the prepare of a primary that has logged COMMIT, and waits for its deputy. For an abort it
+   * first forgets the verdict, because a primary ignores an abort while it has one.
+   */
   private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary, Watch watch) {
     TransactionId id = ofPrimary.command().id();
     return verdicts

@@ -21,14 +21,21 @@ import java.util.stream.Stream;
 
 /**
  * Learns and spreads the verdicts of transactions without their coordinators, also when a region is
- * silent or failed over. The overview of this package has the rules. Thread-safe; never blocks.
+ * silent or failed over. Thread-safe; never blocks.
+ *
+ * <p>The <b>primary</b> is the participant that commits first, and keeps the <b>verdict</b>. A
+ * commit over regions is final only once the <b>deputy</b>, a participant in another region, has
+ * logged it too. If one of the two is silent or <b>lost</b> (gone, or failed over), the global
+ * directory decides through {@link Appeals}: the primary proposes to commit, and any other
+ * partition proposes to abort, unless the deputy has committed. Transactions from below format
+ * level 5 can't appeal, so there the survivor decides alone.
  */
 public record Verdicts(Calls calls, Appeals appeals) {
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
   private static final Step<Reply> ABORTED = Step.done(new Reply.Aborted());
 
   /**
-   * Answers as {@link Call.Inquire} does.
+   * Learns the verdict for a prepare or an intent. Answers as {@link Call.Inquire} does.
    *
    * @param isOverdue whether the primary has been silent for long enough to appeal
    */
@@ -54,7 +61,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
         : send(deputy.get(), new Call.Inquire(part.id(), routes.homeVersion()));
   }
 
-  /** Proposes to abort, unless the deputy has committed. A lost deputy can't be asked. */
+  /**
+   * Has the deputy promise not to commit, and then proposes to abort. If the deputy has already
+   * committed, that is the verdict. Without a deputy, which is then lost, it proposes at once.
+   */
   private Step<Reply> appealAt(
       Optional<OriginPartition> deputy, TransactionCommand.Part part, int homeVersion) {
     Supplier<Step<Optional<Reply>>> promise =
@@ -89,7 +99,8 @@ public record Verdicts(Calls calls, Appeals appeals) {
               .orElse(any -> commitAt(deputy, ofPrimary))
           : commitAt(deputy, ofPrimary);
     }
-    // Only one of the two may go on alone, so a primary whose own region is failed over does not.
+    // Without appeals, the primary commits alone if the deputy is lost. Only one of the two may go
+    // on alone, so a primary whose own region is failed over does not.
     if (routes.isFailedOverAfter(deciders.primary().origin(), deciders.homeVersion())) {
       return routes.isGone(deputy) ? ABORTED : commitAt(deputy, ofPrimary);
     }
@@ -111,7 +122,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
         });
   }
 
-  /** The promise also shows whether another leader has ended the transaction meanwhile. */
+  /**
+   * Appeals for the primary. Logging its promise also shows whether another leader has ended the
+   * transaction meanwhile, in which case no ruling is needed.
+   */
   private Step<Reply> appeal(OpenTransactions.Verdict ofPrimary, Ruling wanted, int homeVersion) {
     TransactionId id = ofPrimary.command().id();
     Deciders deciders = ofPrimary.command().deciders();
@@ -137,7 +151,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
                 : Step.done(verdict));
   }
 
-  /** Ends when no participant and no heir can need the verdict any more. */
+  /**
+   * Tells the other participants of a commit. Ends when no participant and no heir can need the
+   * verdict any more.
+   */
   Step<?> spread(OriginPartition own, OpenTransactions.Verdict verdict) {
     Routes routes = calls.routes();
     TransactionCommand.Commit commit = verdict.command();
@@ -175,7 +192,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
         .orElse(safe);
   }
 
-  /** The partitions of a failed region still ask each other. */
+  /**
+   * Whether a partition is gone, or its region was failed over after the transaction was routed.
+   * The partitions of a failed region don't count each other as lost.
+   */
   private boolean isLost(Routes routes, OriginPartition partition, Deciders deciders) {
     return routes.isGone(partition)
         || (!calls.isLocal(partition.origin())

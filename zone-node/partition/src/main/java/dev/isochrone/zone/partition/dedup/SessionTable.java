@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Tracks client sessions of a partition and deduplicates their writes. Only the apply thread may
  * use it. Its state depends only on the applied log entries, so it is equal on all replicas.
  *
+ * <p>A client numbers the writes of a session by <b>sequence</b>, and the table caches the result
+ * of each. The session's <b>floor</b> is the lowest sequence that may still be answered. It rises
+ * as the client confirms answers.
+ *
  * <p>Why no write is applied twice: a write is applied only if its sequence has no cached result
  * and is not below the session's floor, and if the session exists or may be created. A result is
  * dropped only when the floor rises above it or when its session ends. A session ends only when the
@@ -266,10 +270,11 @@ public final class SessionTable {
   }
 
   /**
-   * Ends the sessions that may have ended in a partition that merges into this one. A write that it
-   * applied would be applied here once more.
+   * Ends the old sessions that a partition which merges into this one does not have. They may have
+   * ended there, with their results, so a write that it has applied could be applied here once
+   * more.
    *
-   * @param others the sessions that it had at this time
+   * @param others the sessions that the merging partition had at this time
    */
   public void endOldExcept(Set<Long> others, HlcTimestamp at) {
     for (Session session : List.copyOf(live.values())) {

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which rows of another region have a late write that this heir lacks. Blocks on the disk.
+ * Corrects late writes that a third region has applied, and that this heir never got. Given that
+ * region's copies of inherited rows, it finds those that are newer than the heir's own rows. For
+ * each, the heir writes its own row again, so that it wins in all regions, and keeps the late write
+ * as a conflict record. Blocks on the disk.
  *
  * @param failed the region whose writes may be late
  */
@@ -65,6 +68,7 @@ public record Corrections(Region failed, Ownership heir, PartitionStore store) {
             : Optional.of(new TransactionCommand.Revert(rewrites, late)));
   }
 
+  /** Whether the row is at home here, and the failed region wrote this version before losing it. */
   private boolean isInherited(Home home, Version version) {
     int lostAt = home.former().getOrDefault(failed, 0);
     return home.region().equals(heir.region())
@@ -73,7 +77,10 @@ public record Corrections(Region failed, Ownership heir, PartitionStore store) {
         && versions().isForced(failed, lostAt);
   }
 
-  /** An heir without the row may have had the deletion, and forgotten it. */
+  /**
+   * Whether the copy is newer than the heir's row. If the heir has no row, a tombstone does not
+   * count, because the heir may have had that deletion and forgotten it.
+   */
   private static boolean isAhead(StoredRow copy, Optional<StoredRow> own) {
     return own.isPresent()
         ? copy.version().compareTo(own.get().version()) > 0

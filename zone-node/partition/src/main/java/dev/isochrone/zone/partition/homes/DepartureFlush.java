@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes sure that a partition knows of departures, and that the other regions have everything that
- * it has to send. It can be repeated at any time.
+ * Flushes one partition for the departure of regions from the cluster: it logs the departures, and
+ * then waits until the other regions have everything that the partition has to send. Rows get their
+ * new homes only after all partitions are flushed. It can be repeated at any time.
  *
- * @param departures all that are pending; at least one
- * @param regions all with data that are not lost
+ * @param departures all pending departures; at least one
+ * @param regions all regions that store data and are not lost
  */
 public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
 
@@ -77,6 +78,7 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
                 .map(peer -> notYet(peer.region() + " has not received all its changes")));
   }
 
+  /** Refuses while the outbox still lacks rows or changes that a peer needs. */
   private Optional<Refusal> checkAllInOutbox(PartitionMetadata metadata, List<Peer> peers) {
     if (metadata.lineage().loss().isPresent()) {
       return metadata.lineage().loss().map(LossRefusal::of);

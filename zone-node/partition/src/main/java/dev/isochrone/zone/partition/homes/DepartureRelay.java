@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends the other regions what this partition has of departed regions and they may lack, as long as
- * this replica leads. The log knows how far the relay has come, so that the next leader continues.
- * Used by one thread.
+ * Passes on the last writes of a lost or removed region, as long as this replica leads. After a
+ * loss, each surviving region may have received another part of these writes. So the leader reads
+ * all rows, and puts those that others may lack into its own outbox. The log knows how far this
+ * <b>relay</b> has come, so that the next leader continues. Used by one thread.
  */
 public final class DepartureRelay {
 
@@ -28,8 +29,10 @@ public final class DepartureRelay {
   }
 
   /**
-   * Makes a partition with peers keep undecided conflict records, which the relay needs after a
-   * loss. Call it regularly once no server of the first release has to read the log. Thread-safe.
+   * Makes a partition with peers keep undecided conflict records: hidden records of replaced
+   * multi-master versions that their own region has yet to judge. The relay needs them if that
+   * region is lost. Call it regularly once no server of the first release has to read the log.
+   * Thread-safe.
    */
   public void prepare() {
     PartitionMetadata.Parts parts = replica.metadata().parts();
@@ -50,9 +53,9 @@ public final class DepartureRelay {
   }
 
   /**
-   * Whether rows of departed regions must wait, because an heir may still revert to a cut. It
-   * refuses the failed region's versions until then, so the link would stop in front of a freeze
-   * that the revert needs.
+   * Whether the rows of departed regions must wait, because a cut is open, or the directory lacks a
+   * departure of the log and so may lack a cut. An heir refuses the failed region's versions during
+   * a cut, so the link would stop in front of a freeze that the revert needs.
    */
   public static boolean mayMeetCut(Directory directory, Replica replica) {
     return !directory.overrides().versions().openCuts().isEmpty()
@@ -60,7 +63,10 @@ public final class DepartureRelay {
             .anyMatch(origin -> directory.departure(origin).isEmpty());
   }
 
-  /** Apply looks at the siblings and conflict records of multi-master rows. */
+  /**
+   * Whether a row may have something to relay. Every multi-master row, and every row with conflict
+   * records, is left to apply, which looks at its siblings and records.
+   */
   private boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
     ActiveRule rule = metadata.parts().rules().get(row.key().tableId());
     return rule != null

@@ -62,6 +62,7 @@ public record HeirsFirst(Region region, Directory directory, PartitionMetadata l
         .anyMatch(former -> former.containsKey(region));
   }
 
+  /** The present home of a changed row, unless that region is failed over or departs. */
   private Optional<RegionEntry> findHeir(Change change) {
     return directory
         .table(change.key().tableId())

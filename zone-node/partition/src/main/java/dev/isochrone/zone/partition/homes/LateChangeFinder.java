@@ -30,7 +30,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds the {@link LateChanges} of batches that arrive at a leader. Pure.
+ * Finds the late writes in the batches that a leader receives from other regions. Apply knows no
+ * homes, so the leader looks them up in its directory, and logs the result with the batch as {@link
+ * LateChanges}. A <b>candidate</b> is a change that a failed-over region wrote to a row which this
+ * region has inherited. It is late unless the partition has already had its version, which apply
+ * decides. Pure.
  *
  * @param region the leader's region
  */
@@ -54,7 +58,8 @@ public record LateChangeFinder(Region region, Directory directory) {
           Duration.ofMillis(200));
 
   /**
-   * A copy of all rows can't wait at its sender, because the revert may need the end of that copy.
+   * For copies of a failed region's rows from another sender. A copy of all rows can't wait at its
+   * sender, because the revert may need the end of that copy.
    */
   private static final Refusal COPY_MEETS_CUT =
       Refusal.later(
@@ -63,10 +68,16 @@ public record LateChangeFinder(Region region, Directory directory) {
           Duration.ofMillis(200));
 
   /**
-   * The command that applies a batch. Late changes are refused until their sender knows of its
-   * failover, because it would count the acknowledgement for write concerns, and would not obey
-   * {@link HeirsFirst}. They are also refused during a cut, because the cursor would pass versions
-   * that are not in the rows.
+   * Builds the command that applies a batch, or refuses the batch for now in three cases:
+   *
+   * <ul>
+   * <li>It has late changes for an open cut. The cursor would pass versions that are not in the
+   * rows.
+   * <li>It has changes to rows that the failover has taken, and the sender does not know of its
+   * failover. The sender would count the acknowledgement for write concerns, and would not obey
+   * {@link HeirsFirst}.
+   * <li>The sender is failed over, and knows newer homes than this node.
+   * </ul>
    *
    * @param log the leader's applied state
    */
@@ -102,6 +113,7 @@ public record LateChangeFinder(Region region, Directory directory) {
             new RowCommand.Remote(batch, new LateChanges(versions().current(), candidates), 0));
   }
 
+  /** Whether the batch changes a row whose home is no longer its sender. */
   private boolean hasTakenRows(ChangeBatch batch, Region sender) {
     return batch.changes().stream()
         .filter(change -> change.kind() == Change.Kind.ROW)
@@ -114,7 +126,10 @@ public record LateChangeFinder(Region region, Directory directory) {
         .anyMatch(home -> !home.equals(sender));
   }
 
-  /** A copy of a version that this partition has had changes no row, so it need not wait. */
+  /**
+   * Whether a candidate must wait for an open cut. A copy of a version that this partition has
+   * already had changes no row, so it need not wait.
+   */
   private boolean meetsCut(Candidate candidate, Change change, PartitionMetadata log)
       throws FormatException {
     if (versions().openCuts().stream().noneMatch(cut -> candidate.lostAt() >= cut.since())) {
@@ -145,6 +160,10 @@ public record LateChangeFinder(Region region, Directory directory) {
                 noHome -> Optional.empty());
   }
 
+  /**
+   * The candidate for a change, if the writer has lost the row by its failover, and this region is
+   * the row's home, or has been its home since.
+   */
   private Optional<Candidate> candidate(long sequence, Region writer, Home home) {
     Integer lostAt = home.former().get(writer);
     if (lostAt == null || !versions().isForced(writer, lostAt)) {
@@ -152,7 +171,8 @@ public record LateChangeFinder(Region region, Directory directory) {
     } else if (home.region().equals(region)) {
       return Optional.of(new Candidate(sequence, lostAt, home.epoch(), awaited(home)));
     }
-    // A region that lost the row before the failover has never served it without the writer.
+    // This region may have inherited the row, and lost it again. If it lost the row before the
+    // failover, it has never served the row without the writer's changes, so none is late here.
     return home.former().getOrDefault(region, 0) > versions().failovers().getOrDefault(writer, 0)
         ? Optional.of(new Candidate(sequence, lostAt, Candidate.PASSED_ON, new TreeMap<>()))
         : Optional.empty();

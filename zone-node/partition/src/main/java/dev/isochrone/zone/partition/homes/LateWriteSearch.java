@@ -34,17 +34,22 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Corrects the regions that have received more of a failed region's writes than this heir, as long
- * as this replica leads. Such a region would serve these writes if it became the next heir. A
- * second search finds nothing, so the next leader simply begins again. Used by one thread; never
- * blocks.
+ * An heir's search for late writes that only other regions have, as long as this replica leads. For
+ * example, us-east is failed over to eu-west, and one of its last writes has reached only ap-south.
+ * ap-south would serve that write if it became the next heir. So the leader in eu-west reads the
+ * inherited rows that us-east wrote after its frontier from each other region, and {@link
+ * Corrections} overrides them.
+ *
+ * <p>A second search finds nothing, so the next leader simply begins again. Used by one thread;
+ * never blocks.
  */
 public final class LateWriteSearch {
   private static final Refusal UNAWARE =
       Refusal.of(RefusalCode.NOT_READY, "it has not heard of the failover yet");
 
   /**
-   * One pass over another region's rows. A merge or a move brings rows that it has not seen.
+   * One pass over another region's rows. A merge or a move gives a new task, because it brings rows
+   * that the earlier pass has not seen.
    *
    * @param failedAt the home version of the failover
    * @param tables the former homes of this region's rows, by the id of their table
@@ -97,6 +102,11 @@ public final class LateWriteSearch {
     return obstacle;
   }
 
+  /**
+   * One task for each failed region from which this one has inherited rows, and each healthy other
+   * region. A search is due once the log has frozen the failover, the cut has ended, and this
+   * region has its first copy of the failed region's rows.
+   */
   private List<Task> findTasks(Directory current) {
     Map<Region, Integer> failovers = current.overrides().versions().failovers();
     if (failovers.isEmpty() || !replica.isReadyForWrites() || replica.isAdopting()) {
@@ -153,7 +163,8 @@ public final class LateWriteSearch {
     }
 
     /**
-     * A region with older disks has skipped its lost versions, so its later times cover nothing.
+     * The time up to which this partition has all writes of the failed region. If that region has
+     * started from older disks, its later frontiers have skipped lost versions, and don't count.
      */
     private HlcTimestamp receivedUpTo() {
       PartitionMetadata log = replica.metadata();
@@ -163,7 +174,8 @@ public final class LateWriteSearch {
     }
 
     /**
-     * After its freeze, the other region takes only the writes that {@link HeirsFirst} releases.
+     * Accepts a page only from a partition that has frozen the failover. From then on, it takes
+     * only the writes that {@link HeirsFirst} releases, so no further late write can appear there.
      */
     @Override
     public CompletableFuture<Outcome<ApplyResult.Acknowledged>> take(RestorePage page) {
@@ -205,7 +217,10 @@ public final class LateWriteSearch {
                       replica.propose(command.get()), applied -> correct(copies)));
     }
 
-    /** A replica that lacks rows for another reason must not take them for late writes. */
+    /**
+     * The next correction. It is refused while this partition's disks may be older ones, because
+     * the replica could take its own lost rows for late writes.
+     */
     private Outcome<Optional<TransactionCommand.Revert>> nextCommand(List<KeyedRow> copies) {
       Optional<Refusal> doubt = replica.checkVerified();
       Ownership heir = new Ownership(region, directory.get(), replica.metadata());

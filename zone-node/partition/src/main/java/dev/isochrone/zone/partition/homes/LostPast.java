@@ -15,7 +15,8 @@ import java.util.Optional;
  * What the history of a row says about one of its lost versions.
  *
  * @param base the last version whose content is from before the lost one
- * @param reachesBack whether history has all versions since then, so that no base means no row
+ * @param reachesBack whether history reaches back to before the lost version. If it does, an empty
+ * base means that the row did not exist
  * @param isCompleted whether an heir has written the row for the same commit
  */
 public record LostPast(Optional<RowVersion> base, boolean reachesBack, boolean isCompleted) {

@@ -106,6 +106,9 @@ public final class LostVersions {
   private final class Versions {
     private final StoredKey key;
     private final Deque<StoredRow> page = new ArrayDeque<>();
+    /**
+     * The next page is below this version; at first, below all versions of the failover's epoch.
+     */
     private Version before = new Version(cut.since(), new Stamp(HlcTimestamp.MIN, failed));
 
     Versions(StoredKey key) {

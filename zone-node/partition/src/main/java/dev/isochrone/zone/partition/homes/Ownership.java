@@ -22,8 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides who owns rows whose home may be moving. A new home serves a row once it has the freeze of
- * every former home, which follows their last writes. Pure.
+ * Decides whether a replica may serve rows whose home may be moving, and whose writes it may still
+ * lack. Pure.
+ *
+ * <p>A former home logs a freeze after its last writes, so a new home serves a row once it has
+ * received that freeze from every former home. For example, if home version 7 moves a row from
+ * eu-west to us-east, then us-east refuses the row until it has freeze 7 from all partitions of
+ * eu-west. A failed-over former home is not awaited; the heir's own freeze takes its place.
  *
  * @param region the region of the replica
  * @param directory the one in which the rows' home was found
@@ -44,7 +49,10 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
         .or(() -> checkFirstCopies(home));
   }
 
-  /** The same without regard to an open cut or a first copy. */
+  /**
+   * Refuses rows that may have moved away, or whose former homes' last writes have not arrived.
+   * Unlike the other {@code check}, it ignores open cuts and missing first copies.
+   */
   public Optional<Refusal> check(Home home) {
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
@@ -52,7 +60,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return Optional.of(HomeRefusals.FAILED_OVER);
     } else if (!home.former().isEmpty()
         && versions().isRestoredBefore(OriginFrontier.heardVersion(metadata))) {
-      // The move may be lost. Then the former home goes on, although its freeze has arrived.
+      // A restore of the directory may have lost the move. The former home then goes on writing,
+      // although its freeze has arrived.
       return Optional.of(HomeRefusals.DIRECTORY_RESTORED);
     }
     for (Map.Entry<Region, Integer> former : home.former().entrySet()) {
@@ -109,8 +118,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
   }
 
   /**
-   * Whether the rows may have left the cut's region by its open failover. Rows that the region had
-   * handed over before it failed again must not wait for it.
+   * Whether the rows may have left the cut's region by its failover that is still open. Rows that
+   * the region had handed over before it failed again must not wait for that failover.
    */
   private boolean mayBeInOpenFailover(Cut cut, Home home) {
     if (!cut.hasTaken(home.former()) || !versions().isFailedOver(cut.region())) {
@@ -123,14 +132,16 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
             .region(cut.region())
             .map(entry -> OriginFrontier.receivedFreeze(metadata.parts(), entry.origin()))
             .orElse(0);
-    // A second order for an open failover also raises failedAt. Once the region is back, that looks
-    // like a failover that has ended, and another one.
+    // Yes if the rows left at the open failover, or if the region's freeze for their move has not
+    // arrived. The third case is a second order for an open failover, which also raises failedAt.
+    // Once the region is back, that looks like a failover that has ended, and another one.
     return leftAt >= failedAt || frozen < leftAt || (leftAt == cut.since() && frozen >= failedAt);
   }
 
   /**
-   * Whether a freeze has arrived that the heir logged after the end of the failovers up to a
-   * version. It need not be the newest, because the home version also rises while the heir is away.
+   * Whether the heir's rewrites for the failovers up to a version have arrived. That is so once a
+   * freeze has arrived that the heir logged after the end of these failovers. It need not be the
+   * newest freeze, because the home version also rises while the heir is away.
    */
   private boolean hasRewrites(Origin heir, int version) {
     int received = OriginFrontier.receivedFreeze(metadata.parts(), heir);

@@ -30,9 +30,9 @@ public sealed interface OwnershipCommand extends Command {
   ApplyResult applyTo(OwnershipHandler handler);
 
   /**
-   * A region, possibly this one, leaves the cluster or has come to its next stage. A departing
-   * region takes no more writes, and its rows get new homes once all regions have the same versions
-   * of them.
+   * Records that a region, possibly this one, leaves the cluster, or that its departure has reached
+   * the next stage. A departing region takes no more writes, and its rows get new homes once all
+   * regions have the same versions of them.
    */
   record Depart(Departure departure) implements OwnershipCommand {
 
@@ -51,10 +51,11 @@ public sealed interface OwnershipCommand extends Command {
   }
 
   /**
-   * Appends to the outbox what departed regions wrote to these rows, for all peers.
+   * Appends to the outbox what departed regions wrote to these rows, for all peers. It has no
+   * effect if the partition is at another relay, or its relay does not stand where the step begins.
    *
-   * @param seals the number of the relay. If the partition has another one, or this one is not
-   *     where the step begins, this command has no effect
+   * @param seals the number of the relay: how many departed regions are sealed, that is, lost or
+   * removed. Each new seal begins the relay again
    */
   record Relay(int seals, RowStep step) implements OwnershipCommand {
 
@@ -95,9 +96,9 @@ public sealed interface OwnershipCommand extends Command {
   /**
    * Sends rows once more, to the regions that become their holders by a departure or a relocation.
    *
-   * @param rows each by its newest version. After a departure, a row that has changed since is left
-   *     out, because its next version is sent anyway; so the leader knows how large the entry's
-   *     changes get
+   * @param rows each with its newest version. After a departure, a row that has changed since is
+   * left out, because its next version is sent anyway. That also lets the leader know how large the
+   * entry's changes get
    */
   record HandOver(List<RowKey> rows) implements OwnershipCommand {
 

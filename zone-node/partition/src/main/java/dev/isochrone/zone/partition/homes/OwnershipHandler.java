@@ -14,7 +14,8 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
 /**
- * Owns the departures of regions and the last freeze of homes. Only the apply thread may use it.
+ * Applies the commands of {@link OwnershipCommand}, and owns their part of the partition's state:
+ * the departures of regions, and the last freeze. Only the apply thread may use it.
  */
 public final class OwnershipHandler {
 

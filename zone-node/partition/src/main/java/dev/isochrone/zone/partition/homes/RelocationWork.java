@@ -99,8 +99,9 @@ public final class RelocationWork {
   }
 
   /**
-   * Work begins once the partition has all that was written before the stage. A departure sends
-   * rows to regions that don't hold them yet.
+   * Whether the work of the stage may begin: the leader is ready and has lost no changes, no cut is
+   * open, and the partition has all that any region wrote before the stage. It also waits for
+   * departures, which send rows to regions that don't hold them yet.
    */
   private boolean isDue(Directory current, Relocation relocation, PartitionMetadata metadata) {
     return replica.isReadyForWrites()

@@ -31,8 +31,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends rows to the regions that get a copy of them because of a departure, as long as this replica
- * leads. The log does not know how far it has come: another leader begins again.
+ * Sends rows to the regions that become their holders because another region departs, as long as
+ * this replica leads. For example, a table keeps two copies, and one of its holders is removed: a
+ * third region must get the rows. Until the departure ends, such a region is a <b>learner</b>,
+ * which gets changes but serves no reads. The leader passes over its rows, and puts those that
+ * learners lack into the outbox. The log does not know how far it has come: another leader begins
+ * again.
  */
 public final class RowHandOver {
   private final Replica replica;
@@ -70,7 +74,8 @@ public final class RowHandOver {
       pass = null;
       return Optional.empty();
     }
-    // Changes after the departure's entry reach the learners anyway; see waitingForDirectory.
+    // Wait until the log has the departures. Changes after that entry reach the learners anyway
+    // (see waitingForDirectory), so the pass must cover all changes before it.
     Departures logged = replica.metadata().parts().departures();
     if (!replica.isLeader()
         || !pending.stream().allMatch(logged::hasReached)
@@ -87,8 +92,8 @@ public final class RowHandOver {
   }
 
   /**
-   * During a relocation, learners keep rows only if the batch names the version that the departure
-   * has raised.
+   * Whether learners might drop the rows. During a relocation, they keep rows only if the batch
+   * names the home version that the departure has raised, so the log must have frozen that first.
    */
   private boolean mayBeForgotten(Directory current) {
     return current.relocation().isPresent()
@@ -97,9 +102,11 @@ public final class RowHandOver {
   }
 
   /**
-   * The rules for this partition's links. They decide nothing about tables with a number of copies
-   * while the directory lacks a departure that the log has, because it lacks its learners, too. Nor
-   * do they pick rows by homes that have moved since, or by an earlier stage of a relocation.
+   * Wraps the rules that say which rows this partition's links send, so that a link waits while the
+   * node's directory is behind the log. A table with a limited number of copies waits if the
+   * directory lacks a departure, because it then lacks the learners, too. A table also waits if the
+   * directory lacks a stage of its relocation, or if its rows are picked by homes that may have
+   * moved.
    */
   public Residency waitingForDirectory(Residency residency) {
     return new Residency() {
@@ -194,6 +201,7 @@ public final class RowHandOver {
           });
     }
 
+    /** Whether a row must be handed over. If so, it also adds the row to {@code chosen}. */
     private boolean choose(KeyedRow row) {
       TableSpec table = tables.get(row.key().tableId());
       return table != null

@@ -26,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A leader's pass over one table of a relocation. It hands rows over, or it forgets rows and then
- * conflict records, which can arrive before their row. One step at a time; blocks on the disk.
+ * A leader's pass over one table of a relocation. In the stage COPY, it hands rows over to their
+ * new holders. In FORGET, it removes the rows that this region no longer holds, and then their
+ * conflict records in a second pass, because a record can exist without its row. One step at a
+ * time; blocks on the disk.
  */
 final class TablePass {
   private static final int CONFLICTS_MAX = 250;
@@ -90,7 +92,10 @@ final class TablePass {
                     () -> lastRows = Optional.of(step)));
   }
 
-  /** A row's home hands it over. In a multi-master table the first region by name does. */
+  /**
+   * Whether this region must send a row to a new holder. A row's home does that; in a multi-master
+   * table, the first region by name.
+   */
   private boolean handsOver(Directory directory, TableSpec table, StoredKey key) {
     Optional<Region> home =
         table.placement().locality().isHomed()
@@ -101,7 +106,11 @@ final class TablePass {
             .anyMatch(other -> !directory.holds(table, region, other));
   }
 
-  /** A former holder always ends its history, which can have rows that a split gave away. */
+  /**
+   * Forgets the next page of conflict records. After the last page, a former holder logs one more
+   * command even without keys. That ends the table's history, which can have rows that a split gave
+   * away.
+   */
   private CompletableFuture<Outcome<ApplyResult.Acknowledged>> forgetConflicts(
       Directory directory) {
     List<ConflictId> page =

@@ -15,7 +15,12 @@ import dev.isochrone.zone.partition.CommandKind;
 import dev.isochrone.zone.store.record.Lineage;
 import java.util.List;
 
-/** Commands that detect and repair a loss: the disks of a partition went back in time. */
+/**
+ * Commands that detect and repair a loss: the disks of a partition went back in time, and lack
+ * changes that other regions have. A <b>position</b> is the number by which peers know a change of
+ * the outbox, and a loss is named by the position of the peer that has revealed it. A <b>gap</b> is
+ * a span of time that the log has skipped; see {@link TimeGaps}.
+ */
 public sealed interface LossCommand extends Command {
 
   List<CommandKind> KINDS =
@@ -32,12 +37,12 @@ public sealed interface LossCommand extends Command {
   ApplyResult applyTo(LossHandler handler);
 
   /**
-   * A peer region has applied changes of this partition that the leader could not find in the
-   * outbox, because the partition lost them.
+   * Records that a peer region has applied changes of this partition that the leader could not find
+   * in the outbox, because the partition lost them.
    *
    * @param position the peer's position
-   * @param replaced whether the outbox has another change there. Otherwise it ended before, which
-   *     apply verifies: the leader may not have applied its whole log yet
+   * @param replaced whether the outbox has another change at that position. Otherwise the outbox
+   * ends before it, which apply verifies, because the leader may not have applied its whole log yet
    */
   record ChangesLost(Origin peer, long position, boolean replaced) implements LossCommand {
 
@@ -87,7 +92,9 @@ public sealed interface LossCommand extends Command {
     }
   }
 
-  /** A peer has a time that this log never closed, so its disks went back. */
+  /**
+   * Records that a peer has a frontier that this log never closed, so this log's disks went back.
+   */
   record RolledBack(Lineage.Loss loss) implements LossCommand {
 
     private static final CommandKind KIND = new CommandKind(86, "rolled_back", RolledBack::read);
@@ -115,7 +122,11 @@ public sealed interface LossCommand extends Command {
     }
   }
 
-  /** The leader was opened at this time. If its entry skips the time, that gap is unverified. */
+  /**
+   * Names the time at which the leader's replica was opened. If the log skips that time with this
+   * entry, the log has been stopped, and the gap is unverified until all peers were compared with
+   * it.
+   */
   record Started(HlcTimestamp at) implements LossCommand {
 
     private static final CommandKind KIND =
@@ -132,7 +143,9 @@ public sealed interface LossCommand extends Command {
     }
   }
 
-  /** Replaces the gaps that some peer has not been compared with; none once all were. */
+  /**
+   * Sets the list of gaps that some peer has yet to be compared with; empty once all peers were.
+   */
   record Unverified(List<Lineage.Gap> gaps) implements LossCommand {
 
     private static final CommandKind KIND =

@@ -9,8 +9,9 @@ import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.store.record.Lineage;
 
 /**
- * Owns a partition's lineage: its loss, its unverified starts, and the numbering of its outbox.
- * Only the apply thread may use it.
+ * Applies the commands of {@link LossCommand}, and owns the partition's {@link Lineage}: whether
+ * its disks have lost changes, the starts of its log that peers have yet to verify, and the numbers
+ * by which peers know the changes of its outbox. Only the apply thread may use it.
  */
 public final class LossHandler {
 
@@ -31,6 +32,7 @@ public final class LossHandler {
   }
 
   ApplyResult changesLost(LossCommand.ChangesLost lost) {
+    // A position from before the last renumbering belongs to a loss that has already ended.
     boolean isCurrent = !lineage.isBeforeRenumbering(lost.position());
     if (isCurrent && (lost.replaced() || lineage.sequence(lost.position()) > outbox.last())) {
       lineage = lineage.withLoss(new Lineage.Loss(lost.peer(), lost.position()));

@@ -24,9 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Takes back the rows that a partition has lost with its disks, from all other regions, as long as
- * this replica leads. Then it ends the loss. Merging a row twice changes nothing, so the next
- * leader simply begins again. Used by one thread; never blocks.
+ * Repairs a partition whose disks went back in time, as long as this replica leads. It reads the
+ * newer rows from all other regions, logs them so that apply merges them, and then ends the loss.
+ * Merging a row twice changes nothing, so the next leader simply begins again. Used by one thread;
+ * never blocks.
  */
 public final class LossRestorer {
 
@@ -45,7 +46,7 @@ public final class LossRestorer {
     boolean report(HlcTimestamp before, PartitionMetadata state);
   }
 
-  /** What is being restored. A merge changes the slots. */
+  /** What is being restored. After a merge the slots differ, so the passes begin again. */
   private record Task(Lineage.Loss loss, PartitionIdentity own) {}
 
   private final Replica replica;
@@ -123,7 +124,10 @@ public final class LossRestorer {
       return new RestorePage.Query(self, slots, from, due.loss().since(), Optional.empty());
     }
 
-    /** With an older directory, the partition would serve rows that have left it. */
+    /**
+     * Logs a page, unless its sender knows newer homes. With its older directory, the partition
+     * would serve rows that have left it.
+     */
     @Override
     public CompletableFuture<Outcome<ApplyResult.Acknowledged>> take(RestorePage page) {
       return page.homeVersion() > directory.get().overrides().versions().current()

@@ -53,7 +53,7 @@ import java.util.function.Supplier;
 public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slot last) {
   private static final int BYTES = 256 << 10;
 
-  /** Further conflict records of the last row stay in the other regions only. */
+  /** The hard limit of a page. Conflict records of the last row that exceed it are left out. */
   private static final int BYTES_MAX = 1_900 << 10;
 
   /** Limits how long a page keeps a snapshot if few rows are chosen. */
@@ -126,6 +126,8 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
+        // The asker is outside the residency domain of these rows. It gets some only during a
+        // relocation.
         boolean isAbroad = !directory.mayHold(table, own, query.asker());
         if (isAbroad && directory.relocation(table).filter(Relocation::isSending).isEmpty()) {
           continue;
@@ -167,10 +169,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   /**
-   * Where the next page begins if this one ends before a row. A key that must not go to the asker
-   * is replaced by the beginning of its slot.
+   * Where the next page begins if this one ends before a row. A key that the asker must not see
+   * ({@code isSecret}) is replaced by the beginning of its slot.
    *
-   * @return empty if the page has rows of that slot already
+   * @return empty if the page can't end here, because the key is secret and its slot has begun
    */
   private static Optional<Bytes> endAt(StoredKey key, Optional<Slot> previous, boolean isSecret) {
     return isSecret
@@ -180,7 +182,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
         : Optional.of(key.bytes());
   }
 
-  /** The log says which slots the partition has, because its split or merge may be waiting. */
+  /**
+   * The last of the wanted slots that this partition has in one run from the first. It asks the log
+   * and not the directory, because a split or merge may be waiting.
+   */
   private static Slot lastCovered(PartitionMetadata metadata, SlotRange wanted)
       throws RefusedException {
     return metadata.identity().stream()
@@ -200,7 +205,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   /**
-   * In a table with fewer copies or a relocation, the asker may have been handed older rows since.
+   * Whether the asker may lack a row. A query with a filter wants only newer versions of one
+   * writer. Otherwise older rows count too if they have conflict records, or if their table has
+   * fewer copies or a relocation, because the asker may have been handed such rows since.
    */
   private static boolean mayBeLacked(
       KeyedRow row, TableSpec table, Query query, PartitionStore store) {
@@ -215,6 +222,7 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
         || store.conflicts().hasAny(row.key());
   }
 
+  /** Whether the asker stores this row, or will by a relocation. */
   private static boolean isHeld(StoredKey key, TableSpec table, Directory directory, Region asker) {
     if (table.isRelocated()) {
       return !directory.isForeign(table, key, asker) || directory.relocatesTo(table, key, asker);

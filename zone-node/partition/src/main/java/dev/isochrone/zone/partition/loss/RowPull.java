@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what another region has of a partition's slots, page by page. It stops at a refusal, and
- * continues from there. Used by one thread; never blocks.
+ * Reads another region's rows in the slots of one local partition, page by page, and passes the
+ * pages to a {@code Purpose}. It stops at a refusal, and the next {@code advance} continues from
+ * there. Used by one thread; never blocks.
  */
 public final class RowPull {
   private static final Logger LOG = LoggerFactory.getLogger(RowPull.class);
@@ -41,9 +42,9 @@ public final class RowPull {
   }
 
   /**
-   * How far the rows have come.
+   * How far the pull has come.
    *
-   * @param slots all lower ones are complete; empty if all are
+   * @param slots the slots to read next; all lower ones are complete. Empty at the end
    * @param key the next row in these slots
    */
   private record Position(Optional<SlotRange> slots, Bytes key) {}
@@ -120,8 +121,9 @@ public final class RowPull {
   }
 
   /**
-   * Asks the owner of the first slot, and then the partition that gives it slots. That one keeps
-   * them while it has a loss itself, and may wait for this region in turn.
+   * Asks the partition that owns the first slot in the directory. If that refuses, it asks the
+   * partition that gives the owner its slots in a split or merge. The giver keeps the slots while
+   * it has a loss itself, and may be waiting for this region in turn.
    */
   private CompletableFuture<Outcome<RestorePage>> read(
       RegionEntry region, RestorePage.Query query) {

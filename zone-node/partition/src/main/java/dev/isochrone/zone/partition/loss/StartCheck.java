@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * What a leader holds back after a start of its log, because the disks may be older ones. A log has
- * started if a replica was opened while no leader closed time. Pure.
+ * started if a replica was opened while no leader closed time, so that the opening lies in one of
+ * the log's {@link TimeGaps}. A peer <b>verifies</b> the start when its link opens with a frontier
+ * outside these gaps, which shows that the peer has nothing that the disks lack. Pure.
  *
  * <pre>
  *   until all peers have verified the start    no split, merge, removal or late changes; the lineage keeps
@@ -20,13 +22,15 @@ import java.util.stream.Stream;
  *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
  *
- * <p>A peer that is failed over is not awaited. If it alone has lost writes, its link shows that
- * when it returns, and the log restores them then.
+ * <p>A peer that is failed over is not awaited. If only that peer has the lost writes, its link
+ * shows that when it returns, and the log restores them then.
  *
  * @param unheard the peers whose frontiers this replica has not verified since it was opened
  */
 public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
-  /** In the time of the log, so that a change of the leader does not begin it again. */
+  /**
+   * How long serving waits. It counts in the log's time, so a new leader does not begin it again.
+   */
   public static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   public static final Refusal UNVERIFIED =
@@ -46,7 +50,10 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
     return gaps.start().isPresent() || !gaps.lineage().unverified().isEmpty();
   }
 
-  /** Refuses writes and strong reads. */
+  /**
+   * Refuses writes and strong reads while a peer is unheard, until {@code WAIT_MAX} after the
+   * start.
+   */
   public Optional<Refusal> checkServing() {
     long recent = gaps.closed().millis() - WAIT_MAX.toMillis();
     boolean isWaiting =
@@ -60,7 +67,10 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
     return unheard.isEmpty() ? Optional.empty() : Optional.of(UNVERIFIED);
   }
 
-  /** Refuses to give slots away: no peer could tell the other partition what they lack. */
+  /**
+   * Refuses to give slots away in a split or merge while a peer is unheard. Afterwards no peer
+   * could tell the receiving partition that these slots lack writes.
+   */
   public Optional<Refusal> checkGive() {
     return unheard.stream()
         .findFirst()
@@ -72,7 +82,11 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
                     + " is resumed and open, because that region has not confirmed since the partition's start that its disks are its newest"));
   }
 
-  /** What the log lacks. It gets each gap also if all peers were heard, so that followers know. */
+  /**
+   * The command that brings the log up to date, if any: it adds the gap of this start, or clears
+   * the gaps once all peers were heard. The gap is logged even if all were heard already, so that
+   * followers know it.
+   */
   public Optional<Command> next() {
     if (gaps.ofStart().isPresent()) {
       return gaps.ofStart()

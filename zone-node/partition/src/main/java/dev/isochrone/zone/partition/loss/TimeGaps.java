@@ -13,16 +13,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The times that a partition's log has skipped at its last elections. A peer's frontier is a time
- * that the log has closed. If the frontier lies in a gap, the disks went back to the beginning of
- * that gap. This also reveals a loss of changes that the partition had only received. Immutable.
- * Only the gaps at starts of the log are stored, in the lineage.
+ * Detects disks that went back in time, from the spans of time that a partition's log has skipped.
+ * Immutable.
+ *
+ * <p>A log closes no time between its last entry before an election and its first one after it;
+ * that span is a <b>gap</b>. A peer's frontier is always a time that the log has closed, so a
+ * frontier inside a gap shows that the log has lost entries. For example, disks from 10:00 start at
+ * 12:00, and a peer's frontier is 11:30: the disks went back to 10:00. This also reveals a loss of
+ * changes that the partition had only received.
+ *
+ * <p>The gaps of the last elections are only in memory. A gap in which a replica was opened is also
+ * stored in the {@link Lineage}, until all peers have verified it.
  *
  * @param closed the last closed timestamp
- * @param term that of the entry that closed it
- * @param lineage of the same state
+ * @param term the Raft term of the entry that closed it
+ * @param lineage the partition's stored record of losses and unverified gaps, from the same state
+ * @param gaps the gaps that this replica has seen, the newest first
  * @param start when this replica was opened; empty once the log has closed a later time, unless the
- *     start lies in a gap that the lineage lacks
+ * start lies in a gap that the lineage lacks
  */
 public record TimeGaps(
     HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps, Optional<HlcTimestamp> start) {
@@ -34,16 +42,24 @@ public record TimeGaps(
         state.time().closed(), state.applied().term(), state.lineage(), List.of(), start);
   }
 
-  /** The time of a start. A clock issues nothing until it was compared with others, later. */
+  /**
+   * The time of a start. A clock issues no timestamps until it was compared with others, which
+   * happens later, so this falls back to a plain reading.
+   */
   public static HlcTimestamp now(HybridClock clock) {
     return clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : clock.now();
   }
 
-  /** The gaps after one more entry. The end of a loss explains all earlier ones. */
+  /**
+   * The gaps after one more entry. An entry that closes a time in a new term adds a gap. The end of
+   * a loss, which changes the lineage's offset, drops all earlier gaps, because the loss explains
+   * them.
+   */
   public TimeGaps after(PartitionMetadata before, PartitionMetadata state) {
     HlcTimestamp next = state.time().closed();
     if (before.identity().isEmpty() || state.lineage().offset() != lineage.offset()) {
-      // A child goes back to the time of its transfer when it gets its identity.
+      // Begin anew after a loss, and as long as the partition had no identity. When the child of a
+      // split gets its identity, its closed timestamp goes back to the time of its transfer.
       return of(state, start.filter(time -> state.identity().isEmpty() || !next.isAfter(time)));
     }
     long nextTerm = next.isAfter(closed) ? state.applied().term() : term;
@@ -53,6 +69,8 @@ public record TimeGaps(
             : Stream.concat(Stream.of(between(before, next)), gaps.stream())
                 .limit(GAPS_MAX)
                 .toList();
+    // Keep the start while the log has not passed it, or while it lies in a gap that is not stored
+    // yet.
     Optional<HlcTimestamp> open =
         start
             .filter(time -> !next.isAfter(time) || find(newest, time).isPresent())
@@ -78,7 +96,10 @@ public record TimeGaps(
     return gaps.stream().filter(gap -> gap.skipped().contains(time)).findAny();
   }
 
-  /** The gap between a state and the next time that its log closes. */
+  /**
+   * The gap between a state and the next time that its log closes. It notes up to when the state
+   * had the versions of all regions, so that a restore need only read later ones.
+   */
   static Gap between(PartitionMetadata state, HlcTimestamp next) {
     HlcTimestamp closed = state.time().closed();
     HlcTimestamp complete =
@@ -89,8 +110,9 @@ public record TimeGaps(
     return new Gap(new Lineage.Skipped(closed, next), complete);
   }
 
-  /** A new gap, and the longest of the earlier ones. */
+  /** Puts a new gap in front of the earlier ones. Beyond the limit, it drops the shortest ones. */
   static List<Gap> add(Gap newest, List<Gap> earlier) {
+    // The key is the negative length, so the longest gap sorts first.
     Comparator<Gap> longestFirst =
         Comparator.comparingLong(
             gap -> gap.skipped().after().millis() - gap.skipped().before().millis());

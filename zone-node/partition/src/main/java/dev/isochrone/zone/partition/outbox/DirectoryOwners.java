@@ -12,7 +12,10 @@ import dev.isochrone.replication.Peer;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The regions that copy a row, by a node's current directory. Thread-safe. */
+/**
+ * Decides by a node's current directory which region sends a row whose home has changed, in a copy
+ * of all rows. Thread-safe.
+ */
 public record DirectoryOwners(Supplier<Directory> directory) implements PeerCopier.Owners {
   @Override
   public Optional<Origin> of(StoredKey key, Origin writer) {
@@ -28,6 +31,7 @@ public record DirectoryOwners(Supplier<Directory> directory) implements PeerCopi
       return true; // The link holds back rows of unknown tables.
     }
     Optional<Region> region = current.regionName(sender);
+    // The sender is or was the row's home, or may have been by a move that this directory lacks.
     boolean mayHaveBeenHome =
         version.homeEpoch() > home.get().epoch() || region.filter(home.get()::wasIn).isPresent();
     return mayHaveBeenHome

@@ -82,11 +82,12 @@ public sealed interface OutboxCommand extends Command {
   }
 
   /**
-   * The peer lacks changes that were trimmed, and gets a copy of all rows. The rows travel through
-   * the outbox, and the peer gets no closed timestamp until it has all of them.
+   * Begins a copy of all rows for a peer that lacks changes that were trimmed. The rows travel
+   * through the outbox, and the peer gets no closed timestamp until it has all of them. A copy is
+   * named by its begin: the outbox's last sequence at that moment.
    *
-   * @param former the begin of the copy that this one replaces, or {@link #NONE}; if the peer has
-   *     another one, this command has no effect, because several links may report the same gap
+   * @param former the begin of the copy that this one replaces, or {@link #NONE}. If the peer has
+   * another copy, this command has no effect, because several links may report the same gap
    */
   record BeginCopy(Origin peer, long former) implements OutboxCommand {
 
@@ -110,10 +111,10 @@ public sealed interface OutboxCommand extends Command {
   }
 
   /**
-   * Appends the present versions of rows to the outbox, for a peer that gets a copy of all rows.
+   * Appends the present versions of rows to the outbox, for a peer that gets a copy of all rows. It
+   * has no effect if the peer has another copy, or its copy does not stand where the step begins.
    *
-   * @param begin the begin of the copy. If the peer has another one, or this one is not where the
-   *     step begins, this command has no effect
+   * @param begin names the copy; see {@code BeginCopy}
    */
   record Copy(Origin peer, long begin, RowStep step) implements OutboxCommand {
 

@@ -13,8 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Owns the progress of the peers and the ends of the outbox, which holds every change that an
- * active peer has not acknowledged. Only the apply thread may use it.
+ * Applies the commands of {@link OutboxCommand}, and owns the progress of the peers and both ends
+ * of the outbox. The outbox holds every change that an active peer has not acknowledged, and is
+ * trimmed when all of them have. A peer that was away for too long is no longer active, and needs a
+ * copy of all rows. Only the apply thread may use it.
  */
 public final class OutboxHandler {
 
@@ -81,7 +83,9 @@ public final class OutboxHandler {
     trimOutbox();
   }
 
-  /** Begins a copy of all rows for every peer that is not sealed. */
+  /**
+   * Begins a copy of all rows for every peer, except for those that are lost or removed (sealed).
+   */
   public void copyToAll() {
     peers.replaceAll((peer, progress) ->
         state.departures().isSealed(peer) ? progress : progress.copying(lastBefore));

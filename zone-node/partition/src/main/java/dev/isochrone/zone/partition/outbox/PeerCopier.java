@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies all rows of a partition to a peer that lacks changes, as long as this replica leads the
- * partition: it puts some rows after the other into the outbox. The log knows how far the copy has
- * come, so that the next leader continues. Used by one thread.
+ * partition. It reads the keys in order, and logs them step by step; apply then appends their rows
+ * to the outbox. A row with a home is normally sent only by the region that wrote it. The log knows
+ * how far the copy has come, so that the next leader continues. Used by one thread.
  */
 public final class PeerCopier {
   /** Says which regions send rows that have changed their home. */
@@ -69,7 +70,10 @@ public final class PeerCopier {
         .map(step -> replica.propose(new OutboxCommand.Copy(peer.origin(), copy.begin(), step)));
   }
 
-  /** Apply decides again which versions are sent; this spares the log most other keys. */
+  /**
+   * Whether a row may have to be sent. Apply decides again which versions are sent; this test only
+   * keeps most other keys out of the log.
+   */
   private boolean isSent(PartitionMetadata metadata, KeyedRow row) {
     int table = row.key().tableId();
     ActiveRule rule = metadata.parts().rules().get(table);
@@ -88,7 +92,10 @@ public final class PeerCopier {
         : permission != Residency.Permission.MUST_NOT_HOLD;
   }
 
-  /** Whether this region sends a row with a home. While its home departs, all regions do. */
+  /**
+   * Whether this region sends a row with a home. It does if it answers for the row's version, if
+   * the region that does is departing, or if the row may have moved and {@code sendsMoved} says so.
+   */
   private boolean isOwn(PartitionMetadata metadata, ActiveRule rule, KeyedRow row) {
     Origin self = metadata.identity().orElseThrow().self().origin();
     Origin writer = row.row().version().stamp().origin();

@@ -19,16 +19,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Appends rows and their conflict records to the outbox once more. Multi-master rows are sent with
- * all their versions: one of this region may have been replaced by one that the peer still lacks.
- * Used by the apply thread.
+ * Appends stored rows and their conflict records to the outbox once more, for peers that may lack
+ * them: in a copy of all rows, in the relay of a departed region's writes, for new holders, and in
+ * a merge. Multi-master rows are sent with all their versions, because a version of this region may
+ * have been replaced by one that the peer still lacks. Used by the apply thread.
+ *
+ * <p>Changes are built with the placeholder sequence 1, and get their number when they are
+ * appended.
  */
 public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) {
 
   /**
    * Appends a row for peers that get a copy of all rows. A row with a home is left to the region
-   * that wrote it, unless that has departed or the row has moved. The version of another home may
-   * have replaced one of this region that the peer lacks.
+   * that wrote it, unless that region has departed or the row has moved. After a move, the version
+   * of another home may have replaced a version of this region that the peer lacks.
    *
    * @return the number of bytes that were appended
    */
@@ -161,7 +165,10 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
         : List.of();
   }
 
-  /** Whether the region of the lost version may lack the record, or can't send it. */
+  /**
+   * Whether every region sends this record, and not only the region of the lost version, because
+   * that region may lack the record or be unable to send it.
+   */
   private boolean isSentByAll(ConflictRecord conflict) {
     return conflict.arrivedLate().isPresent()
         || conflict.isSettled()
@@ -169,7 +176,10 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
             && (hasDeparted(conflict.id().origin()) || rules.isRelocated(conflict.key())));
   }
 
-  /** After a relocation, the writer of any version may have forgotten it. */
+  /**
+   * Whether the row has ever got another home or other holders. After a relocation, the writer of
+   * any version may have forgotten it.
+   */
   private boolean mayHaveMoved(StoredKey key, StoredRow row) {
     return row.version().homeEpoch() >= HomeVersions.FIRST || rules.isRelocated(key);
   }

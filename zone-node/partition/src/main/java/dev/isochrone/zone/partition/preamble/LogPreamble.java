@@ -20,19 +20,20 @@ import java.util.TreeSet;
 
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
- * routing rules. A new leader proposes the missing ones, adds regions that joined or departed
- * later, renews the rules of relocated tables, ends those of dropped ones, and freezes new home
- * versions. Duplicates are ignored when they are applied.
+ * routing rules. The preamble is built from the directory, and the leader keeps comparing it with
+ * the log. It proposes the missing commands, adds regions that joined or departed later, renews the
+ * rules of relocated tables, ends those of dropped ones, and freezes new home versions. Duplicates
+ * are ignored when they are applied.
  *
  * @param rules immutable; not copied, so that the partitions share them
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  * @param homeVersions the log must freeze the current one
  * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
  * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
- * @param checksStart whether peers verify a start of the log; false while servers of 0.2.0 may read
- *     it
- * @param witnesses the peers for which a start waits: those that {@linkplain HomeVersions#counts
- *     count}
+ * @param checksStart whether peers must confirm after a start that the log's disks are not older
+ * ones; false while servers of 0.2.0 may read the log
+ * @param witnesses the peers for which such a start waits: those that {@linkplain
+ * HomeVersions#counts count}. Unrelated to witness regions, which store no rows
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -84,7 +85,10 @@ public record LogPreamble(
     return missingCommands(metadata, new MissingRules());
   }
 
-  /** The same for a log that is compared again and again. */
+  /**
+   * The commands that the log does not contain yet. For repeated calls, {@code missingRules}
+   * remembers the last comparison.
+   */
   public List<Command> missingCommands(PartitionMetadata metadata, MissingRules missingRules) {
     List<Command> commands = new ArrayList<>();
     if (split.isAdopting(metadata)) {
@@ -124,10 +128,10 @@ public record LogPreamble(
   }
 
   /**
-   * Checks that the log belongs to this partition and has its slots, but for splits. Otherwise the
-   * node has the wrong cluster directory or the wrong disk. The directory may lack peers that
-   * joined later, or have more than the log; but one of them has all peers of the other that have
-   * not departed.
+   * Checks that the log belongs to this partition and has its slots, apart from splits. Otherwise
+   * the node has the wrong cluster directory or the wrong disk. Either the log or the directory may
+   * lack peers that joined later. So, leaving out departed regions, the peers of one must include
+   * those of the other.
    *
    * @throws IllegalStateException if they differ
    */

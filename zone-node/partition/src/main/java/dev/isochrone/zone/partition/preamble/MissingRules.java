@@ -15,13 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the rules that a log lacks. It compares only the tables that differed at its last call, or
- * have changed since on either side. Thread-safe.
+ * Finds the routing rules of tables that a partition's log lacks, compared with the directory. It
+ * compares only the tables that differed at its last call, or have changed since on either side.
+ * Thread-safe.
  */
 public final class MissingRules {
   private static final Summary<ActiveRule, SharedMap<Integer, ActiveRule>> BY_TABLE =
       Summary.byId(ActiveRule::tableId, Optional::of);
 
+  /** The ids of the tables whose rules may differ. */
   private final Set<Integer> unsettled = new TreeSet<>();
   private Collection<ActiveRule> lastPlanned = List.of();
   private Collection<ActiveRule> lastLogged = List.of();
@@ -39,6 +41,8 @@ public final class MissingRules {
     for (int id : List.copyOf(unsettled)) {
       ActiveRule planned = ofDirectory.get(id);
       ActiveRule logged = ActiveRules.find(ofLog, id);
+      // Log a new or newer rule, or else forget a table on which both sides agree. A table that
+      // only the log has was dropped, unless its id is too high for this directory to know.
       if (planned != null && (logged == null || planned.canReplace(logged))) {
         commands.add(new PreambleCommand.Rule(planned));
       } else if (planned != null || logged == null || logged.isDropped()) {

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * linger timer. An entry costs the nodes as much as dozens of commands, so batching determines the
  * write throughput.
  *
- * <p>While an entry is in flight, queued commands wait until they are as many as in that entry, or
- * fill an entry. Otherwise a few early commands would take the second place, and the many behind
- * them would have to wait.
+ * <p>While one entry is in flight, the second one waits until the queue has as many commands as the
+ * first, or enough to fill an entry. Otherwise a few early commands would use up the second entry,
+ * and the many behind them would have to wait.
  *
  * <p>Thread-safe. Callers' futures are never completed while the lock is held. Results that are
  * available together are sent in one {@link ResponseBatch}.
@@ -151,8 +151,9 @@ final class GroupCommit {
   }
 
   /**
-   * Proposes a {@linkplain ProposalBatch#shared shared} batch past the queue. A small one joins the
-   * next entry of a busy partition instead, which it would otherwise delay.
+   * Proposes a {@linkplain ProposalBatch#shared shared} batch directly, bypassing the queue. Its
+   * command is queued instead if the next entry must begin with another command, or if the batch is
+   * small and an entry is in flight, because it would otherwise delay the next entry.
    */
   CompletableFuture<ApplyResult> submitShared(ProposalBatch batch, Group<ProposalBatch> group) {
     if (first.get().isPresent()

@@ -21,12 +21,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Keeps a leader's checks of joint writes true until these are appended. A check reads the applied
- * state. This class compares it with all commands that come between that state and the joint write,
- * and voids the entry if one of them could change the result. Thread-safe.
+ * Makes sure that a leader's checks of joint writes are still true when these are appended, for one
+ * partition. Thread-safe.
+ *
+ * <p>A <b>joint write</b> commits a transaction in several partitions of one log with a single
+ * entry, and each partition has its <b>share</b> of the rows. The leader checks the conditions of
+ * each share beforehand, against the applied state. Other commands can enter the log between that
+ * state and the joint write. This class compares the share with each of them, and <b>voids</b> the
+ * entry if one could change the result. All partitions refuse a void entry.
  */
 final class JointChecks {
-  /** This partition's share of a joint write. Close it when the write has ended. */
+  /** The check of this partition's share of a joint write. Close it when the write has ended. */
   final class Check implements AutoCloseable {
     private final SessionSequence session;
     private final List<Mutation> share;
@@ -49,6 +54,9 @@ final class JointChecks {
       }
     }
 
+    /**
+     * Whether a command that precedes the joint write in the log could change the check's result.
+     */
     private boolean dependsOn(Command earlier) {
       return switch (earlier) {
         case JointWrites.Checked joint -> {
@@ -75,7 +83,11 @@ final class JointChecks {
       return Iterables.any(others, other -> !other.isCheck() && meets(other));
     }
 
-    /** Whether another write, or the lock of a prepared check, excludes a mutation of the share. */
+    /**
+     * Whether another mutation conflicts with the share's mutation of the same row. A prepared
+     * check locks the row against writes. A write conflicts with anything but a check of the key
+     * alone, which only a removal of the key affects.
+     */
     private boolean meets(Mutation other) {
       Mutation own = byKey.get(other.key());
       return own != null
@@ -92,7 +104,10 @@ final class JointChecks {
     }
   }
 
-  /** They change no rules, and only rows that a prepare has locked. Any other command might. */
+  /**
+   * Commands that can't outdate a check: they change no rules, and only rows that a prepare has
+   * locked. Any other command might.
+   */
   private static final Set<Class<? extends Command>> HARMLESS =
       Set.of(
           AdvanceCursors.class,
@@ -109,7 +124,9 @@ final class JointChecks {
 
   @GuardedBy("this") private final Set<Check> open = new HashSet<>();
 
-  /** Call it before reading the state. */
+  /**
+   * Begins a check, and compares it with the unapplied entries. Call it before reading the state.
+   */
   synchronized Check begin(SessionSequence session, List<Mutation> share) {
     Check check = new Check(session, share);
     unapplied.forEach(entry -> entry.batch().commands().forEach(check::follow));
@@ -122,7 +139,10 @@ final class JointChecks {
     open.forEach(check -> check.isOutdated = true);
   }
 
-  /** Call it in log order, with the last time that this partition has given the batch. */
+  /**
+   * Voids the batch if one of its checks is outdated, and compares the open checks with its
+   * commands. Call it in log order, with the last time that this partition has given the batch.
+   */
   synchronized void onAppend(ProposalBatch batch, HlcTimestamp end) {
     for (Command command : batch.commands()) {
       Check own = command instanceof JointWrites.Checked joint ? joint.checks().get(this) : null;
@@ -134,7 +154,10 @@ final class JointChecks {
     unapplied.add(new Appended(batch, end));
   }
 
-  /** Call it before the state shows the entry with this time. */
+  /**
+   * Notes that a joint write becomes visible. Call it before the state shows the entry with this
+   * time.
+   */
   void beforeApply(HlcTimestamp at) {
     for (Appended entry : unapplied) {
       if (entry.batch().isJoint() && at.equals(entry.batch().logEntry().at())) {
@@ -143,7 +166,9 @@ final class JointChecks {
     }
   }
 
-  /** Appended entries up to the state's last time are applied, or will never have an effect. */
+  /**
+   * Forgets the appended entries up to the state's last time, which are applied or will never be.
+   */
   void afterApply(HlcTimestamp last) {
     while (!unapplied.isEmpty() && !unapplied.element().end().isAfter(last)) {
       unapplied.remove();

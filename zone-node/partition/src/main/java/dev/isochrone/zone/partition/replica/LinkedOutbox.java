@@ -28,8 +28,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The outbox as links see it: numbered by positions instead of sequences (see {@link Lineage}). The
- * two differ only after an operator accepted a loss. Thread-safe.
+ * The outbox as links see it, and the receiver of what links learn about their peers. Thread-safe.
+ *
+ * <p>The outbox numbers its changes by <b>sequence</b>, but links use <b>positions</b>: the
+ * sequence plus an offset from the partition's {@link Lineage}. The offset is 0 until the partition
+ * continues after a loss of changes. It then jumps, so that a peer never takes a new change for a
+ * lost one with the same number. Each peer has its own view, which adds the rows of its copy of all
+ * rows, and checks the peer's frontier for signs of such a loss.
  */
 public final class LinkedOutbox implements PeerAckListener {
 
@@ -131,6 +136,10 @@ public final class LinkedOutbox implements PeerAckListener {
     return replica.metadata().lineage();
   }
 
+  /**
+   * Reads the changes after a position. A peer from before the last renumbering continues with the
+   * first renumbered change, without a gap if it lacks nothing that was trimmed.
+   */
   private OutboxSlice read(Lineage lineage, long from, int bytesMax, boolean withCopies) {
     if (lineage.offset() == 0) {
       return readPublished(from, bytesMax, withCopies);
@@ -219,7 +228,12 @@ public final class LinkedOutbox implements PeerAckListener {
               split.merged());
     }
 
-    /** A new leader may not have applied its whole log yet, so a later time proves nothing. */
+    /**
+     * Compares the peer's frontiers with the times that this log has closed. A frontier in a gap of
+     * the log proves that the disks went back, and is logged as a loss. A frontier after the last
+     * closed time proves nothing, because a new leader may not have applied its whole log yet; the
+     * peer then stays unverified.
+     */
     @Override
     public boolean verifyFrontier(Inbox.Applied applied) {
       Optional<Duration> kept = deletionsKept.get();
@@ -246,7 +260,7 @@ public final class LinkedOutbox implements PeerAckListener {
           || applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed())) {
         return kept.isEmpty(); // Below format level 3 the link opens, but verifies nothing.
       }
-      // Also below that level, because the link can stay open while the upgrade ends.
+      // Note the peer also below that level, because the link can stay open while the upgrade ends.
       replica.onVerified(peer);
       return true;
     }
@@ -256,7 +270,10 @@ public final class LinkedOutbox implements PeerAckListener {
       return replica.isInDoubt();
     }
 
-    /** Once a time after the split or merge has reached the peer, this check has been made. */
+    /**
+     * A peer may lack such rows if it has restarted, and its frontier is before the split or merge.
+     * Once a later time has reached the peer, this check has already been made.
+     */
     @Override
     public boolean mayLackInheritedRows(Inbox.Applied applied) {
       SplitProgress split = replica.metadata().parts().split();
@@ -274,7 +291,10 @@ public final class LinkedOutbox implements PeerAckListener {
       return progress != null && progress.hasAllRows();
     }
 
-    /** A peer must not learn a time after a freeze without the freeze. */
+    /**
+     * Reads changes, and adds the last freeze afterwards. A peer must not learn a time after a
+     * freeze without that freeze.
+     */
     @Override
     public OutboxSlice read(long from, int bytesMax) {
       boolean isWithheld = replica.mayLackOwnWrites();
@@ -282,6 +302,10 @@ public final class LinkedOutbox implements PeerAckListener {
       return slice.with(freeze(replica.metadata(), isWithheld));
     }
 
+    /**
+     * Reads the changes after a position, with the rows of the peer's copy if it gets one. For a
+     * peer that needs a copy, the slice begins after that position, so the link finds a gap.
+     */
     private OutboxSlice readChanges(long from, int bytesMax) {
       PartitionMetadata metadata = replica.metadata();
       PeerProgress progress = metadata.parts().peers().get(peer);
@@ -303,14 +327,16 @@ public final class LinkedOutbox implements PeerAckListener {
           progress.acknowledged() == begin && from < lineage.offset() + begin;
       if (slice.from() > from && hasNothingOfCopy) { // Else it lost a part, and needs another copy.
         OutboxSlice rows = slice(lineage, begin, bytesMax, /* withCopies= */ true);
-        // A former leader knows the position before the first row, and could close a time there.
+        // Jump to the begin of the copy only together with its first rows. A former leader knows
+        // the position before the first row, and could close a time there.
         boolean hasRows = rows.to() > rows.from() || !progress.isCopying();
         slice =
             from(
                 from,
                 hasRows ? rows : new OutboxSlice(from, from, false, HlcTimestamp.MIN, List.of()));
       }
-      // Only history needs the mark, and a window shows that the format level allows it.
+      // Mark the slice as a part of the copy only if a table keeps history. Only history needs the
+      // mark, and such a table shows that the format level allows it.
       boolean isMarked =
           slice.from() - lineage.offset() < endOfCopy(metadata)
               && replica.store().historyLog().keepsAnyHistory();

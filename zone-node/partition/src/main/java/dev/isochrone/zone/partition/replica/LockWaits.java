@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Waits for log entries, mostly those that decide prepared transactions. Thread-safe. */
+/**
+ * Lets callers wait until a condition on the applied state holds, mostly until prepared
+ * transactions are decided. The conditions are tested after each log entry. Thread-safe.
+ */
 final class LockWaits {
   /** Bounds the number of waits while a transaction is in doubt. Callers can ask again. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);

@@ -73,10 +73,24 @@ import java.util.function.Predicate;
 /**
  * This node's replica of one partition: its log, state and store, and the operations that the
  * node's services need. Thread-safe; never blocks.
+ *
+ * <p>Commands go through a {@link GroupCommit} into the Raft log, and the {@link
+ * PartitionStateMachine} applies them to the store. Before it proposes, this class refuses what the
+ * replica can't take now; each {@code check} method returns the reason, or empty. Three of the
+ * reasons need a word:
+ *
+ * <ul>
+ * <li>A <b>loss</b>: the partition's disks went back in time, and lack changes that a peer has.
+ * <li>An unverified <b>start</b>: the log has been stopped, and not all peers have confirmed yet
+ * that there is no loss; see {@link StartCheck}.
+ * <li>A split or merge, in which the partition must <b>give</b> slots to another one. It can't do
+ * so while it has prepares, a loss or an unverified start.
+ * </ul>
  */
 public final class PartitionReplica implements Replica, AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
+  /** A transaction that is open here for longer keeps a split or merge from beginning. */
   private static final long DOUBT_MILLIS = 5_000;
 
   /** A log has an entry at least every second. */
@@ -330,7 +344,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Logs a block. A patch is decided, so it may use the room that a full disk keeps for deletions.
+   * Logs a block of bulk rows. Unless its table is hidden, the block belongs to a patch, whose
+   * commit is already decided. So it may use the room that a full disk keeps for deletions.
    */
   public CompletableFuture<ApplyResult> write(RowCommand.Bulk bulk, TimeLimit deadline) {
     Optional<Refusal> refusal = checkWritable(!bulk.isHidden());
@@ -514,7 +529,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return stateMachine.arrivals();
   }
 
-  /** Keeps the joint writes that wait in their own queue from following the next command. */
+  /**
+   * Voids the joint writes that are checked, but not yet appended. They wait in a queue of their
+   * own, and could otherwise follow this partition's next command.
+   */
   public void voidJointWrites() {
     stateMachine.jointChecks().outdateAll();
   }
@@ -686,7 +704,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return stateMachine.activity().isIdle();
   }
 
-  /** Such work can wait for other regions, or read for long without a log entry. */
+  /**
+   * Whether the outbox, a loss, a relay, a copy or a start needs work. The replica must then stay
+   * awake, because such work can wait for other regions, or read for long, without a log entry.
+   */
   private boolean hasWorkForPeers() {
     PartitionMetadata metadata = metadata();
     return metadata.outbox().last() > metadata.outbox().trimmed()
@@ -726,11 +747,13 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Whether another partition's entry has closed a time for this leader, too.
+   * Whether another partition's entry has closed a time for this leader, too. That is so if both
+   * partitions share a log that this node leads.
    *
-   * <p>Times grow along a shared log: the clock of its leader has passed those of all entries since
-   * this partition's last one, because no replica's state is further than that last entry, and so
-   * each replica has replayed them. That ends when the partition leaves the log; see {@link
+   * <p>It is safe because times grow along a shared log, so this partition's next entry gets a
+   * later time, also under a new leader. No replica's state of this partition is further than the
+   * partition's last entry. So each replica has replayed the later entries of the log, and its
+   * clock has passed their times. That ends when the partition leaves the log; see {@link
    * #takeTimeOfLog}.
    */
   public boolean isClosedBy(PartitionReplica other, HlcTimestamp time) {
@@ -743,8 +766,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Ends the reads by {@link #isClosedBy}, and logs a time after all of those, which the partition
-   * can take to its next log. Completes with whether it did so in the term that it still leads.
+   * Prepares the partition's move to another log. It stops {@link #isClosedBy} for the present log,
+   * and logs an entry of its own, whose time is after all times that were closed in that way.
+   * Completes with whether that entry was applied, and the term has not changed.
    */
   public CompletableFuture<Boolean> takeTimeOfLog() {
     long term = term();
@@ -857,9 +881,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * A log that starts promises its peers no time, so none could show later that it has lost the
-   * changes that it took meanwhile. Late changes wait longer: they rewrite rows, and older disks
-   * would replace their lost versions by that.
+   * Refuses a peer's changes during the wait after a start, and without disk space. A starting log
+   * promises its peers no time, so no peer could show later that the log has lost the changes that
+   * it took meanwhile. Late changes wait until the start is verified: they make the heir rewrite
+   * rows, and on older disks those rewrites would replace the lost versions.
    */
   private Optional<Refusal> checkChanges(RowCommand.Remote remote) {
     List<Change> changes = remote.batch().changes();
@@ -879,7 +904,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return startCheck().flatMap(StartCheck::checkServing);
   }
 
-  /** The first entry after a start names it, so that no further stop can forget its gap. */
+  /**
+   * The command with which the first entry after a start must begin; empty afterwards. It stores
+   * the gap of the start at once, so that a further stop can't forget that gap.
+   */
   Optional<Command> unloggedStart() {
     return timeGaps()
         .unclosedStart()
@@ -888,7 +916,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .map(LossCommand.Started::new);
   }
 
-  /** A departing region's links verify nothing, and a loss needs no more proof. */
+  /**
+   * The check of the last start; empty if none is due, or if a loss is known and needs no more
+   * proof. A departing region waits for no peer, because its links verify nothing.
+   */
   private Optional<StartCheck> startCheck() {
     TimeGaps gaps = timeGaps();
     LogPreamble preamble = this.preamble;
@@ -917,7 +948,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return splitPlan().ended().isMissingIn(metadata());
   }
 
-  /** Only for reads. Apply refuses writes, and can still answer those that are repeated. */
+  /**
+   * Refuses reads in a departing region. Writes go on to apply, which refuses new ones, but can
+   * still answer those that are repeated.
+   */
   private Optional<Refusal> checkDeparting() {
     return metadata().isDeparting() ? Optional.of(DepartureRefusals.HOME_MOVING) : Optional.empty();
   }

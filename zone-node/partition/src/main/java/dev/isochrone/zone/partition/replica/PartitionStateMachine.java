@@ -57,6 +57,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
+  /** In a shared log, finds the state machine of a child that a split has yet to create. */
   private volatile IntFunction<Optional<ReplicatedStateMachine<?>>> unborn =
       any -> Optional.empty();
   private volatile HlcTimestamp lastChange;
@@ -95,7 +96,10 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return state.metadata();
   }
 
-  /** Freezes, splits and merges count as changes: after them, others write some of the rows. */
+  /**
+   * The time of the last change. Freezes, splits and merges count as changes, because other
+   * partitions write some of the rows afterwards.
+   */
   HlcTimestamp lastChange() {
     return lastChange.max(metadata().parts().freeze().at()).max(metadata().parts().split().since());
   }
@@ -208,8 +212,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   }
 
   /**
-   * Takes the position of an entry without any content, and starts to flush: the next log begins
-   * after it.
+   * Called when the partition leaves a log. It applies an empty entry, so that its state reaches
+   * this position, and starts to flush, because the next log begins after it.
    */
   @Override
   public void onLogEnd(LogPosition position) {

@@ -27,7 +27,10 @@ final class PeerWaits {
 
   @GuardedBy("this") private SortedMap<Origin, PeerProgress> progress = Collections.emptySortedMap();
 
-  /** What the links have heard of each peer. A promise holds for good, so it needs no log. */
+  /**
+   * By peer, the time up to which it has promised that no failover reverts this region's versions,
+   * as the links have heard it. A promise holds for good, so it needs no log.
+   */
   @GuardedBy("this") private final Map<Origin, HlcTimestamp> resolved = new HashMap<>();
 
   @GuardedBy("this") private boolean isClosed;

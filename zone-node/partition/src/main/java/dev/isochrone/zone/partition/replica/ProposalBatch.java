@@ -69,8 +69,8 @@ final class ProposalBatch implements Proposal {
 
   /**
    * A batch that several partitions of one log propose, so that the log stores it once. Each of
-   * them assigns later timestamps, and those that the log has copied count. So apply must decode
-   * the bytes.
+   * them overwrites the timestamps with later ones, and only those that the log has copied count.
+   * So apply must decode the logged bytes, instead of using {@link #logEntry}.
    */
   static ProposalBatch shared(Command command) {
     ProposalBatch batch =
@@ -93,7 +93,10 @@ final class ProposalBatch implements Proposal {
     return sharers;
   }
 
-  /** Lets all partitions refuse the entry. Call it while the entry is appended. */
+  /**
+   * Gives the entry the lowest timestamp, so that all partitions refuse it. Call it while the entry
+   * is appended.
+   */
   void setVoid() {
     setTimestamps(HlcTimestamp.MIN, HlcTimestamp.MIN);
     isVoid = true;
