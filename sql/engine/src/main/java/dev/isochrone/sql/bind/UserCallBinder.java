@@ -27,9 +27,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Binds calls of the functions and procedures of users. */
+/**
+ * Binds one call of a function or procedure that a user has created. It chooses the overload, puts
+ * the arguments into the order of the parameters, and fills in defaults.
+ */
 record UserCallBinder(ExprBinder exprs, Expr.Call call) {
-  /** Empty if none fits the call, or a built-in function fits better. */
+  /**
+   * Returns the bound call. Empty if no function of a user fits the call, or a built-in function
+   * fits better.
+   *
+   * @param isProcedure whether the statement is {@code CALL}
+   */
   Optional<UserCall> bind(boolean isProcedure) {
     Resolver resolver = exprs.binding().resolver().within(exprs.scope());
     List<UserFunction> functions = resolver.functions(call.name());
@@ -46,6 +54,11 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     return bound;
   }
 
+  /**
+   * Collects the overloads that could take the call. Of overloads with the same parameters, the
+   * lowest rank wins. The rank is twice the position of the schema in the search path, plus one if
+   * the call spreads its arguments over a {@code VARIADIC} parameter.
+   */
   private Candidates<UserFunction> candidates(
       List<UserFunction> functions, Arguments arguments, List<String> path) {
     Candidates<UserFunction> candidates = new Candidates<>(call.name().name());
@@ -70,7 +83,12 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     return candidates;
   }
 
-  /** A function that is created later must not change the meaning of a stored text. */
+  /**
+   * Whether the call can refer to this function. A function that is created later must not change
+   * the meaning of a stored text. So a view calls only the functions that it recorded at its
+   * creation. In a stored expression of a table, the unqualified name of a built-in function never
+   * means a user's function.
+   */
   private boolean canBeMeant(UserFunction function) {
     return exprs
         .scope()
@@ -82,6 +100,10 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
                 || exprs.binding().resolver().context().owner().isEmpty());
   }
 
+  /**
+   * Builds the call of the chosen function: one operand for each of its arguments, and the actual
+   * type of each parameter.
+   */
   private UserCall complete(
       Candidates.Choice<UserFunction> choice, Arguments arguments, List<Scalar> values) {
     FunctionDefinition definition = choice.function().definition();
@@ -124,6 +146,7 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
         exprs.binding().site());
   }
 
+  /** Binds a parameter's stored default. Stored texts assume the search path {@code public}. */
   private Scalar defaultOf(FunctionDefinition.Parameter parameter) {
     Resolver resolver = exprs.binding().resolver();
     Binding stored =
@@ -139,6 +162,10 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     return value;
   }
 
+  /**
+   * Refuses a call of the wrong kind. Otherwise records that the statement uses the function, and
+   * whether the function reads or writes tables.
+   */
   private void admit(UserFunction function, boolean isProcedure) {
     Binding binding = exprs.binding();
     if (function.definition().isProcedure() != isProcedure) {
@@ -154,6 +181,8 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     }
     CallBinder.requirePlain(call);
     if (exprs.scope().view().isEmpty()) {
+      // A view that is being created stores this map as the list of what it uses. A function has no
+      // columns.
       binding.widths().put(function.oid(), 0);
       binding.security().onName(function);
     }

@@ -16,11 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Binds the names of a function's {@link Variables}. */
+/**
+ * Binds the names in a statement of a function, which can mean the function's {@link Variables} as
+ * well as columns.
+ */
 final class VariableBinder {
   private VariableBinder() {}
 
-  /** A variable, a field of one, or a column. */
+  /**
+   * Resolves a name such as {@code x} or {@code r.x} to a variable, a field of a variable, or a
+   * column. If both a variable and a column match, the function's {@code #variable_conflict}
+   * decides.
+   */
   static NamedValue resolve(Scope scope, List<String> parts) {
     Variables variables = scope.variables();
     String name = parts.get(parts.size() - 1);
@@ -60,6 +67,10 @@ final class VariableBinder {
         : SqlState.UNDEFINED_COLUMN.error("record \"%s\" has no field \"%s\"", variable, field);
   }
 
+  /**
+   * Presents a row variable like an item of {@code FROM}, so that {@code name.*} expands to its
+   * fields. The {@code CASE} is the range's presence, which is null if the variable is null.
+   */
   static Range range(String name, Scalar row) {
     if (row.type().fields().isEmpty()) {
       throw noField(name, row, "*");
@@ -86,7 +97,7 @@ final class VariableBinder {
     return fields;
   }
 
-  /** The rows that a call generates. */
+  /** Plans the rows that a call generates, with a column for each field of the call's result. */
   static Rows rows(Binding binding, Scalar call) {
     ValueSlot row = binding.slot(call.type(), "row");
     return new Rows(

@@ -18,10 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Amends the text of a view for new names of its relations, or of one column. Aliases keep the old
- * names for the rest of the text. The caller must check that the result can be bound.
+ * Amends the stored text of a view for new names of its relations, or for the new name of one
+ * column. It binds the view's query, and replaces each affected name that the binder reports.
  *
- * @param relations the new qualified name of a relation, if it gets one
+ * <p>Aliases keep the old names for the rest of the text. For example, if the table {@code a}
+ * becomes {@code b}, then {@code FROM a} becomes {@code FROM public.b AS a}. The caller must check
+ * that the result can be bound.
+ *
+ * @param text receives the replacements
+ * @param relations gives the new qualified name of a relation, if it gets one
+ * @param renamed the column that gets a new name, if any
  */
 public record ViewRename(
     View view,
@@ -32,11 +38,14 @@ public record ViewRename(
   /** A column of the relation with this OID. */
   public record Column(int relation, SqlColumn old, String newName) {}
 
-  /** The context has the schema before the rename. */
+  /**
+   * Collects the replacements in {@code text}. The context must have the schema before the rename.
+   */
   public void amend(Library library, Context context) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
     binding.report(this);
     var _ = binding.resolver().context().authority().unchecked(() -> Queries.nodes(binding, view));
+    // A result column that took its name from the renamed column keeps that name by an alias.
     renamed
         .map(column -> column.old().name())
         .ifPresent(old -> text.label(item -> ColumnNames.of(item).equals(old), old));
@@ -55,8 +64,9 @@ public record ViewRename(
   }
 
   /**
-   * Qualifies the names that the renamed column could capture or leave to an outer query, and drops
-   * their schemas.
+   * Rewrites a column's name as {@code range.column} in three cases. The name has a schema, which
+   * an alias would make invalid. Or it equals the new name, so the renamed column could capture it.
+   * Or it means the renamed column, and could otherwise come to mean a column of an outer query.
    */
   @Override
   public void onColumn(Expr.Name name, NamedValue column, Scope scope) {
@@ -82,6 +92,7 @@ public record ViewRename(
     }
   }
 
+  /** Refuses a rename that could change which columns a {@code NATURAL JOIN} compares. */
   @Override
   public void onNaturalJoin(Scope left, Scope right, List<String> compared) {
     require(renamed.filter(column -> compared.contains(column.old().name())).isEmpty());
@@ -90,6 +101,10 @@ public record ViewRename(
             .noneMatch(column -> isNewName(column.name())));
   }
 
+  /**
+   * Refuses the rename if {@code GROUP BY} refers to a result column by the new name, because the
+   * renamed column of the input would take precedence.
+   */
   @Override
   public void onGroupedResult(Expr.Name name) {
     require(name.parts().size() > 1 || !isNewName(name.parts().get(0)));
@@ -104,7 +119,10 @@ public record ViewRename(
     return renamed.filter(column -> column.newName().equals(name)).isPresent();
   }
 
-  /** False if the column has come through a subquery, which keeps its old name. */
+  /**
+   * Whether the text must use the new name for this column. False if the column has come through a
+   * subquery, which keeps its old name.
+   */
   private boolean isRenamed(NamedValue column, Scope scope) {
     return comesFromRenamed(column)
         && scope

@@ -27,8 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Amends the stored text of a view, so that it would define the same view today. It binds the query
- * to add schemas, and to keep out the columns that its tables have gained. It serves one call.
+ * Prints a view for {@code pg_get_viewdef}: amends its stored text, so that running the text today
+ * would define the same view. It binds the query, and replaces names as the binder reports them. An
+ * instance serves one call of {@code print}.
+ *
+ * <p>It adds the schemas that the reader's search path lacks, and keeps out the columns that the
+ * view's tables have gained. For example, if {@code t} had only the column {@code a} when the view
+ * was created and has more now, {@code SELECT * FROM t} becomes {@code SELECT t.a FROM t}.
  */
 public final class ViewText implements NameListener {
   private record Replacement(int end, String text) {}
@@ -43,7 +48,12 @@ public final class ViewText implements NameListener {
   /** By their start in the text. */
   private final NavigableMap<Integer, Replacement> replacements = new TreeMap<>();
 
-  /** If {@code showsHome}, the reader takes a table's hidden column for an ordinary one. */
+  /**
+   * Prepares to print a view for a reader, such as the session that restores a dump.
+   *
+   * @param isOnPath whether the reader finds a relation without its schema
+   * @param showsHome whether the reader takes a table's hidden home column for an ordinary one
+   */
   public ViewText(
       View view, Schema schema, Predicate<Relation> isOnPath, Predicate<Table> showsHome) {
     this.view = view;
@@ -54,6 +64,8 @@ public final class ViewText implements NameListener {
           Relation used = schema.relation(oid).orElse(null); // A view also uses functions.
           List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
           for (int i = 0; i < columns.size(); i++) {
+            // A view's width of a relation is the number of columns that the relation had at the
+            // view's creation.
             if ((used instanceof Table table && table.isHidden(columns.get(i)))
                 ? showsHome.test(table)
                 : i >= width) {
@@ -69,6 +81,10 @@ public final class ViewText implements NameListener {
         : relation instanceof View other ? other.columns() : List.of();
   }
 
+  /**
+   * Returns the amended text. If the view's columns have other names than those of its query, an
+   * outer {@code SELECT} renames them.
+   */
   public String print(Library library, Context context) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
     binding.report(this);
@@ -119,6 +135,7 @@ public final class ViewText implements NameListener {
             .map(column -> qualifier(column, scope) + Names.quote(column.name()))
             .collect(Collectors.joining(", "));
     if (star.qualifier().isEmpty() && view.text().charAt(star.at()) != '*') {
+      // The text has no star: it is `TABLE t`, the short form of `SELECT * FROM t`.
       int keyword = Ascii.toUpperCase(view.text()).lastIndexOf("TABLE", star.at() - 1);
       replacements.put(keyword, new Replacement(star.at(), "SELECT " + list + " FROM "));
     } else {
@@ -127,7 +144,10 @@ public final class ViewText implements NameListener {
     }
   }
 
-  /** A star can touch a keyword, but a name can't. */
+  /**
+   * Returns a space if the text has a letter at this position. A star can touch a keyword, as in
+   * {@code SELECT*FROM}, but the names that replace it can't.
+   */
   private String gap(int at) {
     return (at < view.text().length() && Character.isLetter(view.text().charAt(at))) ? " " : "";
   }
@@ -150,7 +170,10 @@ public final class ViewText implements NameListener {
         .collect(Collectors.toSet());
   }
 
-  /** Empty for a column that {@code USING} has merged. */
+  /**
+   * Returns the prefix {@code range.} for a column. Empty for a column that {@code USING} has
+   * merged.
+   */
   static String qualifier(NamedValue column, Scope scope) {
     return scope.rangeOf(column).map(range -> Names.quote(range.name()) + ".").orElse("");
   }

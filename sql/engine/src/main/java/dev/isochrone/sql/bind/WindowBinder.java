@@ -88,7 +88,11 @@ record WindowBinder(ExprBinder exprs) {
             });
   }
 
-  /** Converts the arguments, and adds those that have defaults. */
+  /**
+   * Checks and converts the arguments of a window function. The functions that take a value always
+   * get three arguments: the value, a distance (by default 1), and the result for a missing row (by
+   * default null).
+   */
   private List<Scalar> arguments(WindowFunction function, List<Scalar> given) {
     int count = given.size();
     boolean fits =
@@ -121,7 +125,12 @@ record WindowBinder(ExprBinder exprs) {
     return Casts.find(value.type(), Types.INT4, Casts.Use.IMPLICIT).isPresent();
   }
 
-  /** Fills in what a window takes from the named one that it is based on. */
+  /**
+   * Fills in what a window takes from the named window that it is based on, as in {@code OVER (w
+   * ORDER BY x)}.
+   *
+   * @param visited the names that were followed so far, to detect a cycle
+   */
   private Window complete(Window window, Set<String> visited) {
     if (window.base().isEmpty()) {
       return window;
@@ -148,6 +157,11 @@ record WindowBinder(ExprBinder exprs) {
         window.frame());
   }
 
+  /**
+   * Binds one end of a frame. With {@code ROWS} or {@code GROUPS}, an offset is the only operand.
+   * With {@code RANGE} there are three: the offset, the sort key plus or minus the offset, and the
+   * sort key in the type of that result.
+   */
   private WindowCall.Bound bound(Window.Unit unit, Window.Bound bound, List<SortKey> order) {
     if (bound.offset().isEmpty()) {
       return new WindowCall.Bound(bound.kind(), List.of());

@@ -19,9 +19,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
-/** What one session uses of its node, and the limits of its role and database. Not thread-safe. */
+/**
+ * Accounts for the memory, files and processor time that one session uses, and enforces the limits
+ * of its node, its role and its database. Not thread-safe.
+ *
+ * <p>Memory is of two kinds. A running statement takes its memory from {@code newShare}. What the
+ * session <b>keeps</b> between statements, such as cursors and settings, is reported by the sources
+ * that {@code count} registers, and must be asked for with {@code keep}.
+ *
+ * <p>A statement that has used a slice of processor time is <b>long</b>. While short statements run
+ * at the node, it rests after each slice; see {@code giveWay}.
+ */
 public final class Budget implements AutoCloseable {
-  /** The running statements may wait for this session's locks, so its own wait must end. */
+  /**
+   * The longest wait for permission to run a statement. The running statements may wait for this
+   * session's locks, so the session's own wait must end.
+   */
   private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -29,12 +42,16 @@ public final class Budget implements AutoCloseable {
   /** A statement is long after so much processor time, and then rests after each further slice. */
   private static final Duration SLICE = Duration.ofMillis(10);
 
-  /** Reading the processor time costs more than a row does. */
+  /**
+   * How many steps of work pass between two readings of the processor time. A reading costs more
+   * than a row does.
+   */
   private static final int STEPS_PER_LOOK = 256;
 
   /** A role or database, with its stored settings. */
   public record Holder(String description, Map<String, String> settings) {}
 
+  /** The role or database for which the session counts, with what all its sessions use. */
   private record Group(String description, Usage usage, Map<Limit, Long> limits) {
     long max(Limit limit) {
       return limits.getOrDefault(limit, Long.MAX_VALUE);
@@ -44,7 +61,9 @@ public final class Budget implements AutoCloseable {
   private final NodeBudget node;
   private final SharedMemory.Share share;
   private final List<LongSupplier> keepers = new ArrayList<>();
+  /** What this session has added to the usage of each of its groups. */
   private final Map<Limit, Long> taken = new EnumMap<>(Limit.class);
+  /** The semaphores of which the running statement holds a permit. */
   private final List<Semaphore> slots = new ArrayList<>();
 
   /** The role comes first. Work without a session has no groups. */
@@ -53,7 +72,7 @@ public final class Budget implements AutoCloseable {
   private long rowBytes;
   private ObjLongConsumer<Integer> pages = (table, bytes) -> {};
 
-  // Of the running statement.
+  // The next three fields describe the running statement.
   private int steps;
   private OptionalLong sliceBeganNanos = OptionalLong.empty();
   private boolean isLong;
@@ -106,7 +125,10 @@ public final class Budget implements AutoCloseable {
     }
   }
 
-  /** The same without a check. A negative amount is given back. */
+  /**
+   * Counts an amount for the role and the database without checking their limits. A negative amount
+   * is given back.
+   */
   public void add(Limit limit, long amount) {
     if (amount != 0) {
       taken.merge(limit, amount, Long::sum);
@@ -114,6 +136,9 @@ public final class Budget implements AutoCloseable {
     }
   }
 
+  /**
+   * Finds a group whose usage plus {@code more} exceeds its limit. Adding 0 only reads the usage.
+   */
   private Optional<Group> findExceeded(Limit limit, long more) {
     for (Group group : groups) {
       if (group.max(limit) < Long.MAX_VALUE
@@ -142,6 +167,7 @@ public final class Budget implements AutoCloseable {
 
   /** Notes the size of the page that a scan of a table now holds. */
   public void onPage(int tableId, long bytes) {
+    // A page is much work, so the next step reads the processor time.
     steps = STEPS_PER_LOOK;
     pages.accept(tableId, bytes);
   }
@@ -156,7 +182,10 @@ public final class Budget implements AutoCloseable {
     rowBytes += bytes;
   }
 
-  /** Call it before the session keeps more. It throws if there is no room. */
+  /**
+   * Reserves memory for the session to keep, or throws if there is no room. Call it before
+   * allocating that memory.
+   */
   public void keep(long moreBytes) {
     if (!tryKeep(moreBytes)) {
       throw findExceeded(Limit.MEMORY, keptBytes() + moreBytes - share.bytes())
@@ -169,7 +198,7 @@ public final class Budget implements AutoCloseable {
     }
   }
 
-  /** Returns whether there is room for what the session keeps, and for so much more. */
+  /** Reserves what the session keeps now, and so much more. Returns false if there is no room. */
   public boolean tryKeep(long moreBytes) {
     long before = share.bytes();
     long wanted = keptBytes() + moreBytes;
@@ -203,7 +232,10 @@ public final class Budget implements AutoCloseable {
     return Iterables.any(groups, group -> group.max(Limit.STATEMENTS) < Long.MAX_VALUE);
   }
 
-  /** Waits until the role and the database may run a further statement. */
+  /**
+   * Waits until the role and the database may run a further statement. The statement holds one
+   * permit, or slot, of each until {@code endStatement}.
+   */
   public void awaitSlot(Runnable checkCancelled) {
     for (Group group : groups) {
       if (group.max(Limit.STATEMENTS) < Long.MAX_VALUE) {
@@ -225,7 +257,12 @@ public final class Budget implements AutoCloseable {
     return ++steps > STEPS_PER_LOOK && !groups.isEmpty();
   }
 
-  /** Lets a long statement rest if short ones are running, unless others wait for its end. */
+  /**
+   * Measures the statement's processor time. After each full slice, the statement rests if short
+   * statements are running.
+   *
+   * @param isAwaited whether others may be waiting for the statement's end; it does not rest then
+   */
   public void giveWay(BooleanSupplier isAwaited, Runnable checkCancelled) {
     steps = 0;
     long now = node.threadNanos();

@@ -9,32 +9,40 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** What the sessions of a node share. Thread-safe. */
+/**
+ * The memory and processors that all sessions of a node share, and the usage of each role and
+ * database. Each session draws on it through its {@link Budget}. Thread-safe.
+ */
 public final class NodeBudget {
-  /** A statement takes memory from its node in blocks. Its first is free. */
+  /** A statement takes memory from its node in blocks of this size. Its first block is free. */
   public static final int BLOCK_BYTES = 64 << 10;
 
-  /** The same for what a session keeps between its statements. */
+  /** The size of the blocks for what a session keeps between its statements. */
   private static final int KEPT_BLOCK_BYTES = 16 << 10;
 
   /** Long statements give way for so long after a short one. */
   private static final Duration BUSY_FOR = Duration.ofMillis(100);
 
+  /** The memory of running statements. */
   final SharedMemory running;
+  /** The memory that sessions keep between their statements. */
   final SharedMemory kept;
   final long keptBytesMax;
 
   /**
-   * Rows spill before they use this, so that running statements can get their pages and buffers.
+   * Rows spill to files once less than this is free, so that running statements can still get their
+   * pages and buffers.
    */
   final long reserveBytes;
 
   final Ticker ticker;
 
   private final Map<String, Usage> usages = new HashMap<>();
+  /** The number of sessions of each role and database. A usage is removed with its last session. */
   private final Multiset<String> members = HashMultiset.create();
 
   private volatile LongSupplier threadNanos = () -> 0;
+  /** How many processors the long statements of one role may use while short statements run. */
   private volatile int lanes = 1;
   private volatile long busyUntilNanos;
 
@@ -62,7 +70,10 @@ public final class NodeBudget {
     threadNanos = clock;
   }
 
-  /** A budget whose statements count, but that needs no close, because what it keeps does not. */
+  /**
+   * Returns a budget for work without a session. Its statements count against the node. What it
+   * keeps does not count, so the budget needs no {@code close}.
+   */
   public Budget newOfNode() {
     return new Budget(this, new SharedMemory(keptBytesMax, KEPT_BLOCK_BYTES).newShare());
   }

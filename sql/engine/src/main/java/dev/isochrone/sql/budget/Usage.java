@@ -13,7 +13,7 @@ final class Usage {
   private Semaphore slots = new Semaphore(0);
   private long slotCount;
 
-  /** When the long statements have paid for their processor time so far. */
+  /** The time until which the role's long statements have used up their share of the processors. */
   private OptionalLong paidNanos = OptionalLong.empty();
 
   /** Returns the new sum. */
@@ -24,7 +24,8 @@ final class Usage {
   }
 
   /**
-   * A permit for each statement that may run. After a change of the limit, the count begins anew.
+   * Returns the semaphore with a permit for each statement that may run. A changed limit gets a new
+   * semaphore, which does not count the statements that are running already.
    */
   synchronized Semaphore slots(long count) {
     if (count != slotCount) {
@@ -35,8 +36,12 @@ final class Usage {
   }
 
   /**
-   * Puts work that has just ended behind that of the other long statements, and returns how long
-   * its thread must rest. Together they so never take more than the time that passes.
+   * Books a slice of work that has just ended, and returns how long its thread must rest.
+   *
+   * <p>All slices of the role are laid end to end on one timeline. The thread rests until its slice
+   * would have ended there, so the booked work never exceeds the time that passes. For example, if
+   * two threads each end 10 ms of work at the same moment, the first goes on and the second rests
+   * for 10 ms.
    */
   synchronized long book(long nowNanos, long workNanos) {
     long began = nowNanos - workNanos;

@@ -28,9 +28,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The functions that tell about roles and privileges. */
+/**
+ * PostgreSQL's functions that tell about roles and privileges, such as {@code has_table_privilege},
+ * {@code pg_has_role} and {@code aclexplode}.
+ */
 final class AccessFunctions {
   private static final String NAME = "(\"(?:[^\"]|\"\")*+\"|\\w*+)";
+  /** The text of an {@code aclitem}: grantee=privileges/grantor, as in {@code ada=r*w/bob}. */
   private static final Pattern ITEM = Pattern.compile(NAME + "=([a-zA-Z*]*+)/" + NAME);
   private static final Pattern OPTION = Pattern.compile("(?i) with (grant|admin) option$");
 
@@ -92,6 +96,12 @@ final class AccessFunctions {
                 .iterator());
   }
 
+  /**
+   * Defines the overloads of {@code has_KIND_privilege}. Each takes an optional role, the object,
+   * perhaps a column, and a list of privileges.
+   *
+   * @param column the type of the argument that names a column, after a comma; empty for none
+   */
   private static void define(Overloads functions, String kind, String column, Finder finder) {
     for (String first :
         List.of("text", "oid", "name, text", "name, oid", "oid, text", "oid, oid")) {
@@ -149,7 +159,9 @@ final class AccessFunctions {
   }
 
   /**
-   * Tests the words of the last argument, each with whether it asks for the option to pass it on.
+   * Whether any word of the last argument passes a test. That argument is a list such as {@code
+   * 'SELECT, UPDATE WITH GRANT OPTION'}. The test gets each word, and whether it asks for the
+   * option to pass the right on.
    */
   private static boolean hasAny(FunctionCall call, BiPredicate<String, Boolean> test) {
     return Splitter.on(',')
@@ -161,6 +173,12 @@ final class AccessFunctions {
                 OPTION.matcher(word).find()));
   }
 
+  /**
+   * Answers {@code has_..._privilege}. If the finder gives no object, a superuser has all
+   * privileges, and other roles have {@code SELECT}, {@code USAGE} and {@code EXECUTE}.
+   *
+   * @param position the position of the argument that names the object; 1 if a role precedes it
+   */
   private static boolean hasPrivilege(
       FunctionCall call, int position, boolean isOfColumns, Finder finder) {
     Actor actor = authority(call).actor(role(call, position - 1));
@@ -188,7 +206,8 @@ final class AccessFunctions {
   }
 
   /**
-   * The privileges on the column that an argument names. If that is the last argument, those on all
+   * Returns the privileges on the column that the argument at this position names. If that is the
+   * last argument, the call is {@code has_any_column_privilege}, and gets the privileges on all
    * columns.
    */
   private static Acl aclOfColumns(FunctionCall call, int position, Guarded object) {
@@ -226,7 +245,9 @@ final class AccessFunctions {
   }
 
   /**
-   * Unlike {@code pg_default_acl}, it has a small letter for sequences. Languages are like types.
+   * Answers {@code acldefault}: the privileges that a new object of a kind has. Its letters differ
+   * from those of {@code pg_default_acl}: sequences have {@code s}, and {@code S} is no kind that
+   * exists here. Languages ({@code l}) have the privileges of types.
    */
   private static SqlArray initial(FunctionCall call) {
     String letter =

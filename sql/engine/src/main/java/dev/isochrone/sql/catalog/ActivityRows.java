@@ -22,7 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What sessions do. Without the right to monitor, users see only their own. */
+/**
+ * The rows of {@code pg_stat_activity} and {@code pg_stat_statements}, and the functions that go
+ * with them. Without the right to monitor, users see only their own activity.
+ *
+ * <p>A <b>backend</b> is a session, or a transaction without a session. The <b>shape</b> of a
+ * statement is the text under which its calls are counted.
+ */
 final class ActivityRows {
   private ActivityRows() {}
 
@@ -45,8 +51,8 @@ final class ActivityRows {
   }
 
   /**
-   * The sessions of this node, and the backends of all nodes that others have to wait for, or that
-   * wait.
+   * Fills {@code pg_stat_activity} with the sessions of this node, and with those backends of all
+   * nodes that wait, make others wait, or have advisory locks.
    */
   static void sessions(Visible visible, Rows rows) {
     Context context = visible.context();
@@ -144,6 +150,7 @@ final class ActivityRows {
         });
   }
 
+  /** Returns a test of whether the session may see the activity of a user. */
   static Predicate<String> users(Context context) {
     Authority authority = context.authority();
     return authority.may(Action.MONITOR) || authority.actsAs(ClusterRoles.READ_STATS)
@@ -151,7 +158,7 @@ final class ActivityRows {
         : user -> !user.isEmpty() && (user.equals(context.user()) || authority.actsAs(user));
   }
 
-  /** The same on all nodes. */
+  /** Returns the {@code query_id} of a statement, which is the same on all nodes. */
   private static long idOf(String shape) {
     return Murmur3.of(Bytes.wrap(Utf8.encode(shape))).low();
   }

@@ -34,7 +34,10 @@ final class AddOnRows {
         .orElse(TypeRows.collation(type));
   }
 
-  /** Only the first two, C and POSIX, have fixed OIDs in PostgreSQL. */
+  /**
+   * Returns the OID of the built-in collation at this position of {@code Collations.all()}. Only
+   * the first two, C and POSIX, have fixed OIDs in PostgreSQL.
+   */
   private static int builtInOid(int position) {
     return position + (position < 2 ? C_OID : FIRST_LOCALE_OID);
   }

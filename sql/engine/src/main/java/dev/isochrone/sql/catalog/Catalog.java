@@ -14,8 +14,16 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** The system tables and their functions, and the names behind {@code regclass} and its like. */
+/**
+ * The entry point to the system tables and their functions, and to the names behind {@code
+ * regclass} and its like. The resource {@code catalog.sql} declares the tables; their rows are
+ * computed from the schema at each read.
+ */
 public final class Catalog {
+  /**
+   * What computes the rows of each system table. Other tables have only the rows that {@code
+   * catalog.sql} inserts.
+   */
   private static final ImmutableMap<String, BiConsumer<Visible, Rows>> SOURCES =
       ImmutableMap.<String, BiConsumer<Visible, Rows>>builder()
           .put("pg_class", RelationRows::classes)
@@ -120,9 +128,10 @@ public final class Catalog {
   }
 
   /**
-   * Whether a read-only transaction asks for all rows, in their stored order, and for names that
-   * need no search path. The order tells it from a hardened function, and from a session that has
-   * run a dump's script.
+   * Whether the session seems to be pg_dump, by the settings that pg_dump makes: a read-only
+   * transaction, no row security, no synchronized scans, and an empty search path. {@code
+   * synchronize_seqscans} tells pg_dump apart from a function that hardens its settings, and from a
+   * session that has run a dump's script.
    */
   public static boolean isDump(UnaryOperator<String> settings) {
     return settings.apply("row_security").equals("off")

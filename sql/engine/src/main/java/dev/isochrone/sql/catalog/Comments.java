@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The texts of {@code COMMENT ON}: {@code pg_description} and the functions that read it. */
 final class Comments {
-  /** {@code catalog} is the table that lists the object; {@code column} is 0 for all of it. */
+  /**
+   * One comment. {@code catalog} is the system table that lists the object; {@code column} is 0 for
+   * a comment on the whole object.
+   */
   private record Comment(String catalog, int oid, int column, String text) {}
 
   private final List<Comment> all = new ArrayList<>();
@@ -42,7 +45,10 @@ final class Comments {
     }
   }
 
-  /** Without the name of a catalog, all are searched. */
+  /**
+   * Returns the comment on an object or column, or null. Without the name of a catalog table,
+   * objects of all kinds match.
+   */
   static @Nullable String find(Visible visible, Optional<String> catalog, long oid, long column) {
     Comments comments = new Comments(visible);
     visible.relation(oid, Relation.class).ifPresent(comments::add);
@@ -83,6 +89,8 @@ final class Comments {
   private void addTypesAndSchemas(Schema schema) {
     for (Schema.UserType each : schema.userTypes()) {
       int oid = each.object().oid();
+      // A comment's subject is 0 for the type, an attribute's number, or the negated number of a
+      // check. A check's OID is that of its type plus its number.
       each.object()
           .definition()
           .comments()

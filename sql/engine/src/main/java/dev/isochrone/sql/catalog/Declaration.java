@@ -28,8 +28,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table as {@code catalog.sql} declares it.
+ * A system table as the resource {@code catalog.sql} declares it.
  *
+ * @param keys the columns that have the OID or name of the object from which a row is computed. A
+ * lookup by such a column need not compute all rows
  * @param positions of the columns, by name
  * @param defaults the values of the columns that a row omits
  * @param constants the rows that the file inserts
@@ -74,6 +76,7 @@ record Declaration(
     }
   }
 
+  /** Reads a {@code CREATE TABLE}, whose first option must be the table's OID. */
   private static Declaration of(Definition.CreateTable table) {
     List<SqlColumn> columns = new ArrayList<>();
     Map<String, Integer> positions = new HashMap<>();

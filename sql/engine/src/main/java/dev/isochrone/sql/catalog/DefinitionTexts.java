@@ -71,10 +71,19 @@ final class DefinitionTexts {
     }
   }
 
+  /**
+   * Adds the schemas that the session's search path needs. A partition's bound is no expression,
+   * and stays as it is.
+   */
   private static String respell(FunctionCall call, String text) {
     return PartitionRows.isBound(text) ? text : new ObjectNames(Visible.of(call)).respell(text);
   }
 
+  /**
+   * Answers {@code pg_get_expr} with its argument for the pretty form. The catalog passes only a
+   * text, so this finds out where the text comes from: an index, a default, or else a condition.
+   * Bounds of partitions and texts of policies are returned as they are.
+   */
   private String expression(FunctionCall call) {
     Visible visible = Visible.of(call);
     String text = call.text(0);
@@ -129,6 +138,8 @@ final class DefinitionTexts {
     }
     DumpForm dump = new DumpForm(visible);
     if (oid == table.oid() && dump.needsCarrier(table)) {
+      // In a dump, a table without a primary key gets a dummy check that carries its placement as a
+      // comment.
       return "CHECK (true)" + dump.commentOf(table);
     }
     for (Index key : PartRows.keys(table)) {
@@ -195,7 +206,10 @@ final class DefinitionTexts {
     return part.isValid() ? "" : " NOT VALID";
   }
 
-  /** The whole definition for 0, and else the name of that column. */
+  /**
+   * Answers {@code pg_get_indexdef}: the whole definition if {@code column} is 0, and else the text
+   * of that column of the index, counted from 1.
+   */
   private static @Nullable String index(FunctionCall call, long column, boolean isPretty) {
     Visible visible = Visible.of(call);
     Index index = visible.relation(call.integer(0), Index.class).orElse(null);
@@ -256,6 +270,10 @@ final class DefinitionTexts {
             .collect(joining(", ", " WITH (", ")"));
   }
 
+  /**
+   * Prints an operator class. One of {@code pg_trgm} gets its schema if the search path lacks that
+   * schema.
+   */
   private static String operatorClass(Visible visible, String name) {
     return visible
         .schema()
@@ -313,6 +331,8 @@ final class DefinitionTexts {
     if (!dump.isOn()
         && !schema.dependencies().sourcesOf(view).stream()
             .allMatch(table -> context.authority().canSee(table.spec()))) {
+      // Amending the text binds the query. A user who can't see all its tables gets the text as it
+      // was written.
       return view(view);
     }
     ObjectNames names = new ObjectNames(visible);

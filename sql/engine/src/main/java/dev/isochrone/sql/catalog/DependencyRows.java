@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rows of {@code pg_depend}, by which pg_dump orders objects, and the rules of views. */
+/**
+ * The rows of {@code pg_depend}, by which pg_dump orders objects, and the rules of views in {@code
+ * pg_rewrite}. The kinds of dependency are PostgreSQL's: {@code n} is normal, {@code a} automatic,
+ * {@code i} internal, and {@code e} marks a member of an extension.
+ */
 record DependencyRows(Visible visible, Rows rows) {
   /** An object by the catalog table that lists it, with the number of a column or 0. */
   private record Address(String catalog, long oid, int column) {
@@ -58,7 +62,10 @@ record DependencyRows(Visible visible, Rows rows) {
     }
   }
 
-  /** In a lookup of what depends on relations, only those and their dependents. */
+  /**
+   * Returns the objects whose dependencies are listed. If the query looks up the OIDs of relations,
+   * these are only those relations and their dependents. Otherwise they are all objects.
+   */
   private List<SqlObject> candidates() {
     Schema schema = visible.schema();
     if (visible
@@ -77,7 +84,9 @@ record DependencyRows(Visible visible, Rows rows) {
         .toList();
   }
 
-  /** Empty for hidden tables, schemas and databases, and without a right. */
+  /**
+   * Empty for hidden tables, schemas and databases, and for objects that the session may not see.
+   */
   private Optional<Address> addressOf(SqlObject object) {
     int oid = object.oid();
     if (object.isAddOn()) {
@@ -118,6 +127,10 @@ record DependencyRows(Visible visible, Rows rows) {
         .orElse(List.of());
   }
 
+  /**
+   * Returns the part of a relation that has the dependency, such as a column, default or trigger. A
+   * part's OID is that of its table plus its number. Other objects depend as a whole.
+   */
   private static Address dependent(Dependency edge, Address own) {
     int oid = edge.dependent().oid();
     if (!own.catalog().equals(CLASS)) {

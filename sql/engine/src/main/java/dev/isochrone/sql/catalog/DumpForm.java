@@ -26,14 +26,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The form of the catalog from which pg_dump writes one script for both PostgreSQL and Isochrone.
- * PostgreSQL refuses unknown options, so placements move from {@code reloptions} into {@link
- * PlacementComment}s. The hidden home column appears, so that pg_dump copies it. A primary key is
- * listed as a check, which puts it into {@code CREATE TABLE}, so a restore rewrites no table for
- * it.
+ * How the catalog differs while pg_dump reads it, so that pg_dump writes one script for both
+ * PostgreSQL and Isochrone.
+ *
+ * <ul>
+ * <li>PostgreSQL refuses unknown options, so placements move from {@code reloptions} into {@link
+ * PlacementComment}s. Such a comment follows the primary key. A table without a primary key gets a
+ * dummy check, the <b>carrier</b>, for it.
+ * <li>The hidden home column appears, so that pg_dump copies it.
+ * <li>A primary key is listed as a check, which pg_dump prints <b>inline</b> in {@code CREATE
+ * TABLE}. So a restore need not rewrite the table to add its key.
+ * </ul>
  */
 record DumpForm(Visible visible) {
-  /** A table whose possible homes are all regions. */
+  /** A made-up table whose possible homes are all regions. It serves to count the regions. */
   private static final TableSpec ANYWHERE =
       EntryCodec.newSpec(
           Integer.MAX_VALUE,
@@ -44,6 +50,7 @@ record DumpForm(Visible visible) {
               Partitioning.HASH),
           TableAttributes.DEFAULT);
 
+  /** Whether the session is pg_dump. */
   boolean isOn() {
     return Catalog.isDump(this::setting);
   }
@@ -57,9 +64,10 @@ record DumpForm(Visible visible) {
   }
 
   /**
-   * The result of {@code current_schemas}, which becomes the search path of a restore. Our texts
-   * qualify neither the operators of extensions (without citext's, PostgreSQL would compare cases),
-   * nor functions that share a built-in name.
+   * Returns the result of {@code current_schemas}, which becomes the search path of a restore. For
+   * a dump, it adds the schemas of the objects that our texts don't qualify: the operators of
+   * extensions, and users' functions that share a built-in name. Without the operators of {@code
+   * citext}, for example, PostgreSQL would compare its values with regard to case.
    */
   List<String> path(boolean withImplicit) {
     if (!isOn()) {
@@ -81,7 +89,10 @@ record DumpForm(Visible visible) {
     return table.isByRow() && hasPlacement();
   }
 
-  /** The home column takes nulls, because the application's inserts omit it. */
+  /**
+   * Returns the columns that the catalog lists. A home column that only the dump shows takes nulls,
+   * because the application's inserts omit it.
+   */
   List<SqlColumn> columnsOf(RelationEntry entry) {
     return entry
         .as(Table.class)
@@ -97,7 +108,10 @@ record DumpForm(Visible visible) {
     return index.kind() == Index.Kind.PRIMARY && isOn();
   }
 
-  /** Whether a check, which has the table's own OID, must carry the comment. */
+  /**
+   * Whether the table has a placement comment, but no primary key to put it after. A dummy check
+   * with the table's own OID then carries the comment.
+   */
   boolean needsCarrier(Table table) {
     return table.materialization().isEmpty()
         && table.allIndexes().stream().noneMatch(this::isInline)
@@ -108,6 +122,10 @@ record DumpForm(Visible visible) {
     return (needsCarrier(table) || table.allIndexes().stream().anyMatch(this::isInline)) ? 1 : 0;
   }
 
+  /**
+   * Returns the comment with a table's placement, or an empty text. {@code home_of} is left to the
+   * comment of its foreign key.
+   */
   String commentOf(Table table) {
     if (!hasPlacement() || table.isPartitioned()) {
       return "";
@@ -124,7 +142,10 @@ record DumpForm(Visible visible) {
     return print(options);
   }
 
-  /** Until a restore adds this key, the rows keep the homes that the dump names. */
+  /**
+   * Returns the comment with {@code home_of} for a foreign key that gives homes, or an empty text.
+   * Until a restore adds this key, the rows keep the homes that the dump names.
+   */
   String commentOf(Reference reference) {
     return (hasPlacement() && reference.givesHome() && reference.key().isValid())
         ? print(
@@ -133,7 +154,10 @@ record DumpForm(Visible visible) {
         : "";
   }
 
-  /** The description of a relation. A sequence that follows no table adds its placement. */
+  /**
+   * Returns a relation's text of {@code COMMENT ON}. In a dump, a sequence that no column owns
+   * appends its placement.
+   */
   Optional<String> descriptionOf(Relation relation) {
     if (!(relation instanceof Sequence sequence)
         || sequence.definition().owner().isPresent()
@@ -148,7 +172,10 @@ record DumpForm(Visible visible) {
         .filter(text -> !text.isEmpty());
   }
 
-  /** A cluster with one region does not name it, so that its dumps fit any cluster. */
+  /**
+   * Prints options as a comment. A cluster with one region leaves out the options that name a
+   * region, so that its dumps fit any cluster.
+   */
   private String print(List<String> options) {
     boolean namesRegions = visible.context().store().possibleHomes(ANYWHERE).size() > 1;
     return PlacementComment.print(

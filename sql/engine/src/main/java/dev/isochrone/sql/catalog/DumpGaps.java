@@ -14,7 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps a dump from lacking something silently. It must fail, because pg_dump hides warnings. */
+/**
+ * Makes pg_dump fail if its dump would silently lack something: a property of a table that SQL
+ * can't express, or a relation that the user may not see. A warning would not do, because pg_dump
+ * hides warnings. The setting {@code isochrone.dump_incomplete} turns the checks off.
+ */
 record DumpGaps(Visible visible) {
   private static final String HIDDEN = "relations to which you have no right";
 
@@ -36,8 +40,10 @@ record DumpGaps(Visible visible) {
   }
 
   /**
-   * PostgreSQL lists every table, so a dump fails when it locks a forbidden one. Our names are
-   * secret, so each schema with such relations lists one table that does not exist.
+   * Makes a dump fail if there are relations that the user may not see. PostgreSQL lists every
+   * table, so pg_dump fails when it locks a forbidden one. Here the names of such relations are
+   * secret. So each schema that has any lists one table that does not exist, and pg_dump fails to
+   * lock that.
    */
   void addStandIns(Rows classes) {
     if (visible.keys().isPresent() || !areRefused()) {
@@ -59,6 +65,7 @@ record DumpGaps(Visible visible) {
     }
   }
 
+  /** Describes each property of a table that a dump can't keep. */
   private List<String> lostOf(Table table) {
     TableSpec spec = table.spec();
     List<String> lost = new ArrayList<>();

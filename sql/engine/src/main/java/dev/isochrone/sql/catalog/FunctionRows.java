@@ -54,6 +54,7 @@ final class FunctionRows {
     }
   }
 
+  /** Returns the value of a trait in lower case, such as {@code safe} for {@code PARALLEL SAFE}. */
   private static String lastWord(FunctionDefinition function, FunctionTrait trait) {
     String clause = function.trait(trait);
     return Ascii.toLowerCase(clause.substring(clause.indexOf(' ') + 1));

@@ -61,7 +61,10 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
         .map(function -> new FunctionTexts(names, function));
   }
 
-  /** Reads a name, or a signature. */
+  /**
+   * Returns the OID of the function with this name or signature, such as {@code f} or {@code
+   * f(int)}.
+   */
   static long oidOf(Context context, String text) {
     try {
       FunctionSignature signature = FunctionSignature.parse(text);
@@ -87,6 +90,9 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
     }
   }
 
+  /**
+   * Whether the search path finds this function first among those with its name and input types.
+   */
   private boolean isOnPath() {
     return new Resolver(NO_TABLES, names.visible().context())
         .functions(new QualifiedName(0, Optional.empty(), function.name())).stream()
@@ -114,6 +120,10 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
     return names.typeName(type, type.toString());
   }
 
+  /**
+   * Prints the list of parameters. With {@code isTable}, it prints only the columns of {@code
+   * RETURNS TABLE}, and otherwise all the rest.
+   */
   private String parameters(boolean isTable, boolean withDefaults) {
     StringJoiner text = new StringJoiner(", ");
     for (FunctionDefinition.Parameter each : function.definition().parameters()) {
@@ -170,6 +180,7 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
                         Lists.transform(
                             name.equals("search_path") ? function.fixedPath() : List.of(value),
                             Names::literal))));
+    // The dollar quote must not occur in the source.
     StringBuilder quote = new StringBuilder("$" + kind);
     while (own.source().contains(quote)) {
       quote.append('x');

@@ -16,7 +16,11 @@ import dev.isochrone.sql.syntax.Names;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Words the cheapest layout as statements of SQL, each with its reason. */
+/**
+ * Produces the advice of {@code isochrone_locality_advice}: {@code ALTER} statements, each with its
+ * reason. They give the tables the <b>layout</b>, one locality for each table, with which the
+ * observed statements need the fewest round trips.
+ */
 final class LocalityAdvisor {
   record Advice(Relation relation, String option, String reason) {
     String statement() {
@@ -39,9 +43,13 @@ final class LocalityAdvisor {
     return Names.quote(relation.schema()) + "." + Names.quote(relation.name());
   }
 
-  /** Each table comes before those that take their homes from it. */
+  /**
+   * Returns advice for the tables that have no locality yet, and then for the sequences. Each table
+   * comes before those that take their homes from it.
+   */
   List<Advice> advise(List<Sequence> sequences) {
     List<Advice> all = new ArrayList<>();
+    // The tables that follow no parent are the children of 0.
     ListMultimap<Integer, Table> children =
         Multimaps.index(model.tables(), table -> layout.choice(table.oid()).parent());
     for (Table table :
@@ -84,6 +92,7 @@ final class LocalityAdvisor {
         table, "locality = 'by-row'", withBasis(table, reason) + arbitrated(table, choice));
   }
 
+  /** Adds the counts on which a reason rests, or marks it as a guess if the table was not used. */
   private String withBasis(Table table, String reason) {
     long reads = workload.reads(table.oid());
     long writes = workload.writes(table.oid());
@@ -92,7 +101,11 @@ final class LocalityAdvisor {
         : "%s (reads: %s, writes: %s)".formatted(reason, reads, writes);
   }
 
-  /** Names the first keys of the unique indexes whose values would all have the same arbiter. */
+  /**
+   * Returns a remark on the unique indexes whose new values would still need one region, because
+   * all their values have the same arbiter. It names the first key of each. Empty if there are
+   * none.
+   */
   private static String arbitrated(Table table, Choice choice) {
     List<String> keys =
         table.allIndexes().stream()
@@ -108,7 +121,10 @@ final class LocalityAdvisor {
             .formatted(String.join(", ", keys));
   }
 
-  /** Whether a sequence follows no table, and has room for any number of regions. */
+  /**
+   * Whether a sequence can be made regional by itself: no column owns it, and it has enough values
+   * for any number of regions.
+   */
   private static boolean isPlain(SequenceDefinition sequence) {
     return sequence.owner().isEmpty()
         && !sequence.isCycle()

@@ -16,16 +16,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Predicts which observed calls are local once the advice is applied, and which changes of the
- * schema would add more. For those, it searches again as if all changes were possible.
+ * The rows of {@code isochrone_locality_forecast}. For each observed statement, it predicts how
+ * many calls stay in their region once the advice is applied, and which changes of the schema would
+ * make more calls local.
+ *
+ * <p>To find those changes, it searches the localities a second time, as if missing foreign keys
+ * could be added and unique indexes changed. A {@link Need} is a reason why a call needs another
+ * region.
  */
 final class LocalityForecast {
   private final LocalityModel model;
   private final Workload workload;
+  /** The costs under the advised localities, with today's schema. */
   private final CostModel advised;
+  /** The costs under the best localities for a changed schema. */
   private final CostModel changed;
 
-  /** The layout of the changed schema, but with today's unique indexes. */
+  /**
+   * The costs under the localities of {@code changed}, but with today's unique indexes. Its needs
+   * show which of those indexes must change.
+   */
   private final CostModel withNewKeys;
 
   private LocalityForecast(LocalityModel model, Runnable checkCancelled) {
@@ -96,7 +106,10 @@ final class LocalityForecast {
         : Names.quote(table.name()) + " stays in one home";
   }
 
-  /** The changes on which some local calls of the changed schema rely. */
+  /**
+   * Describes the changes of the schema that make these calls local: the missing foreign keys of
+   * their tables and of the tables' ancestors, and changes of unique indexes.
+   */
   private Stream<String> changesFor(Workload.Calls calls) {
     Footprint footprint = calls.footprint();
     Stream<String> keys =

@@ -12,12 +12,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Guesses localities from foreign keys and names. A table with a name such as {@code customers} has
- * the tenants, and gets homes by row. Its children follow it, and the tables to which they only
- * refer become global.
+ * Guesses localities from foreign keys and names. The guess is where the search for the best
+ * localities starts.
+ *
+ * <p>A table with a name such as {@code customers} has the tenants, and gets homes by row. Its
+ * children, such as {@code orders}, follow it. The tables to which they only refer, such as {@code
+ * products}, become global.
  */
 final class LocalityGuess {
-  /** Tenants often have these names. An earlier one tends to own a later one. */
+  /**
+   * Patterns for the usual names of a tenants' table. An earlier match wins, because such a table
+   * tends to own those with later names.
+   */
   private static final List<String> TENANTS =
       List.of("tenants?", "organi[sz]ations?", "compan(y|ies)", "workspaces?", "customers?");
 
@@ -29,8 +35,8 @@ final class LocalityGuess {
   /**
    * Guesses for tables that have a locality or may get one.
    *
-   * @param keys those among these tables
-   * @param named the OID of the tenants' table; 0 if it is unknown
+   * @param keys the foreign keys among these tables
+   * @param named the OID of the tenants' table if the user has named it, and else 0
    */
   LocalityGuess(List<Table> tables, List<Reference> keys, Predicate<Table> isWritten, int named) {
     this.isWritten = isWritten;
@@ -41,6 +47,10 @@ final class LocalityGuess {
         .forEach(root -> addTree(root, Optional.empty()));
   }
 
+  /**
+   * Returns the OID of a table that has a usual name, is referred to, and belongs to no other
+   * table. Returns 0 if there is none.
+   */
   private static int findTenants(List<Reference> keys) {
     Set<Integer> owned =
         keys.stream()
@@ -58,11 +68,16 @@ final class LocalityGuess {
         .orElse(0);
   }
 
-  /** A table that has a locality keeps it, whatever this says. */
+  /** Returns the guess for a table. A table that has a locality keeps it, whatever the guess is. */
   Choice of(Table table) {
     return choices.getOrDefault(table.oid(), Choice.ONE_HOME);
   }
 
+  /**
+   * Chooses for a table and for all that belong to it.
+   *
+   * @param home the foreign key to the parent from which the table takes its homes, if any
+   */
   private void addTree(Table table, Optional<Reference> home) {
     Choice choice = home.map(LocalityGuess::follow).orElseGet(() -> place(table));
     choices.put(table.oid(), choice);

@@ -35,14 +35,21 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Translates the tables and statements that a user may see into a {@link Workload}. */
+/**
+ * Gathers the input of the advice on localities: the tables that the user may see, and the
+ * statements that the nodes have observed on them. It translates these into a {@link Workload}, in
+ * which each table has the {@link Choice}s of locality that are open to it.
+ */
 final class LocalityModel {
-  /** Fewer calls say too little about an application. */
+  /**
+   * With fewer calls in all, the statements are ignored: they say too little about an application.
+   */
   private static final int CALLS_MIN = 50;
 
   private final Visible visible;
   private final Map<Integer, Table> tables;
   private final List<ObservedStatement> statements;
+  /** The OID of the table that the setting {@code isochrone.tenants} names; 0 for none. */
   private final int tenants;
   private final LocalityGuess guess;
 
@@ -131,7 +138,10 @@ final class LocalityModel {
     return Objects.requireNonNull(tables.get(oid));
   }
 
-  /** Empty if they are too few, so that the advice is a guess. */
+  /**
+   * Returns the observed statements. Empty if they had too few calls, so that the advice is a
+   * guess.
+   */
   List<ObservedStatement> statements() {
     return statements;
   }
@@ -147,7 +157,12 @@ final class LocalityModel {
         .filter(calls -> calls.count() > 0);
   }
 
-  /** With a changed schema, tables may also follow foreign keys that they lack. */
+  /**
+   * Builds the workload, in which equal calls are merged.
+   *
+   * @param mayChangeSchema whether tables may also follow foreign keys that they lack, and change
+   * their unique indexes
+   */
   Workload workload(boolean mayChangeSchema) {
     Map<Workload.Calls, Long> counts = new LinkedHashMap<>();
     statements.stream()
@@ -196,6 +211,10 @@ final class LocalityModel {
             .toList());
   }
 
+  /**
+   * Returns the only choice of a table that has a locality already, is the named tenants' table, or
+   * can't be spread. Empty if the search may choose.
+   */
   private Optional<Choice> fixedChoice(Table table) {
     Locality locality = table.locality().orElse(null);
     if (locality == null) {
@@ -216,6 +235,10 @@ final class LocalityModel {
         .filter(key -> tables.containsKey(key.parent().oid()) && key.parent().oid() != table.oid());
   }
 
+  /**
+   * Classifies the first column of a unique index, which decides the arbiter of a value: an id that
+   * the database makes, an id that the statement gives, or any other value.
+   */
   private static Start startOf(Index index) {
     Index.KeyPart first = index.keys().get(0);
     if (!isId(first.type()) || first.column() < 0) {
@@ -227,7 +250,7 @@ final class LocalityModel {
         index.kind() == Index.Kind.PRIMARY
             && first.type().is(Types.UUID)
             && table.locality().filter(Locality::trustsUuids).isPresent();
-    // Only a call can give each row another value.
+    // Only a default with a call of a function can give each row another value.
     boolean hasCall = !column.isGenerated() && column.effectiveDefault().orElse("").contains("(");
     return (isTrusted || hasCall || column.isIdentity()) ? Start.OWN_ID : Start.GIVEN_ID;
   }
@@ -236,6 +259,9 @@ final class LocalityModel {
     return Stream.of(Types.INT2, Types.INT4, Types.INT8, Types.UUID).anyMatch(type::is);
   }
 
+  /**
+   * Whether a table has or can get a locality. A column without a field holds the whole document.
+   */
   private boolean canSpread(Table table) {
     return table.locality().isPresent()
         || (!visible.context().store().hasSubjects(table.spec())

@@ -34,7 +34,10 @@ final class LocalityRows {
     }
   }
 
-  /** Parents come before their children, which follow them. */
+  /**
+   * Lists the tables with a locality that lack a home in some region, each with the statement that
+   * adds those homes. Parents come before their children, which follow them.
+   */
   static void missingHomes(Visible visible, Rows rows) {
     List<Table> tables =
         visible.relations(Table.class).stream()

@@ -22,7 +22,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the columns by which statements search, and that seem to lack their foreign keys. */
+/**
+ * Guesses foreign keys that a schema lacks, from the columns by which statements search or join.
+ * For example, a join on {@code orders.customer_id = customers.id} suggests a key from {@code
+ * orders} to {@code customers}.
+ *
+ * <p>In a statement's {@link Footprint}, columns that must be equal have the same <b>group</b>.
+ */
 final class MissingKeys {
   private static final Pattern REFERENCE = Pattern.compile("(?i)(.{3,}?)_?id");
 
@@ -30,14 +36,20 @@ final class MissingKeys {
 
   private final Map<Integer, Table> tables;
 
-  /** The OIDs of the tables to whose primary keys each column is joined. */
+  /**
+   * For each column by which a statement searches, the OIDs of the tables to whose primary keys it
+   * is joined.
+   */
   private final Map<Column, Set<Integer>> searched = new LinkedHashMap<>();
 
   private MissingKeys(Map<Integer, Table> tables) {
     this.tables = tables;
   }
 
-  /** The choices that these keys would allow, by the OIDs of the children. */
+  /**
+   * Returns the choices of {@code home_of} that the missing keys would allow, by the OIDs of the
+   * children.
+   */
   static Multimap<Integer, Choice> find(
       Map<Integer, Table> tables, List<ObservedStatement> statements) {
     MissingKeys keys = new MissingKeys(tables);
@@ -63,6 +75,7 @@ final class MissingKeys {
     }
   }
 
+  /** Returns the group of the table's primary key in this read; null if it has none. */
   private @Nullable Integer groupOfKey(Footprint.Read read) {
     return Optional.ofNullable(tables.get(read.table()))
         .flatMap(MissingKeys::idOf)
@@ -70,7 +83,11 @@ final class MissingKeys {
         .orElse(null);
   }
 
-  /** A join decides, or else the name: {@code repo_id} refers to {@code repository}. */
+  /**
+   * Guesses the table to which a column refers. A join decides, or else the name: {@code repo_id}
+   * refers to {@code repository}. Of several tables, the one with the shortest name wins. Empty if
+   * the column is the primary key, or is in a foreign key already.
+   */
   private Optional<Table> parentOf(Column source, Set<Integer> joined) {
     Table child = tables.get(source.table());
     SqlColumn column =
@@ -95,7 +112,10 @@ final class MissingKeys {
         .filter(table -> table.oid() != child.oid());
   }
 
-  /** The table's name may go on, but not with a further word. */
+  /**
+   * Whether a table's name begins with {@code start}, and has no further word. A final y is
+   * ignored, so that {@code company} matches {@code companies}.
+   */
   private static boolean isNamed(Table table, String start) {
     return table.name().matches("(?i)" + Pattern.quote(start.replaceFirst("y$", "")) + "[a-z]*");
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions that find and describe objects by their names and OIDs. */
 final class ObjectFunctions {
-  /** These get NULL: we have no such objects. */
+  /** Functions that always return null, because Isochrone has no such objects. */
   private static final ImmutableList<String> UNKNOWN =
       ImmutableList.of(
           "pg_get_function_sqlbody(oid) text",

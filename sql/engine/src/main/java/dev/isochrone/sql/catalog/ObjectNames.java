@@ -42,6 +42,8 @@ record ObjectNames(Visible visible) {
     } else if (regTypeOid == Types.REGROLE.oid()) {
       return Roles.oidOf(visible.context().authority().roles().require(name(text).name()));
     }
+    // The type is `regproc` or `regprocedure`. Of the built-in functions, only the input functions
+    // of types have OIDs.
     Integer input = TypeRows.INPUT_FUNCTIONS.get(text.replaceAll("^pg_catalog[.]|[(].*", ""));
     return input != null ? input : FunctionTexts.oidOf(visible.context(), text);
   }
@@ -114,7 +116,10 @@ record ObjectNames(Visible visible) {
     return respell(text, List.of(Schema.PUBLIC));
   }
 
-  /** The same for a text that was written with another search path. */
+  /**
+   * Adds the necessary schemas to a text that was written with the search path {@code writtenWith}.
+   * An unqualified name gets its schema if the session's path would find another object, or none.
+   */
   String respell(String text, List<String> writtenWith) {
     Dependencies graph = visible.schema().dependencies();
     List<String> path = visible.path(/* withImplicit= */ true);
@@ -139,6 +144,11 @@ record ObjectNames(Visible visible) {
         });
   }
 
+  /**
+   * Whether a stored call can lose its prefix {@code pg_catalog}. Stored texts qualify the built-in
+   * functions that a user's function of the same name would hide, which is needless while no such
+   * function exists.
+   */
   private boolean needsNoSchema(Mention mention) {
     String name = mention.name().name();
     return mention.kind() == Mention.Kind.FUNCTION
@@ -183,6 +193,7 @@ record ObjectNames(Visible visible) {
       return Types.named(name);
     }
     Optional<Type> type = visible.schema().type(schema, name);
+    // PostgreSQL names an array type by an underscore and the name of its element.
     return type.isEmpty() && name.startsWith("_")
         ? visible.schema().type(schema, name.substring(1)).map(Type::array)
         : type;

@@ -11,7 +11,11 @@ import dev.isochrone.sql.syntax.Securable;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds owners, privileges and the flags of row security to the rows that list objects. */
+/**
+ * Adds owners, privileges and the flags of row security to the rows that list objects. It runs
+ * after the other columns of a system table are filled, and finds each row's object by its OID or
+ * name.
+ */
 record OwnerColumns(Schema schema, Rows.Row row) {
   static void fill(Schema schema, String table, Rows rows) {
     rows.forEach(row -> new OwnerColumns(schema, row).fill(table));
@@ -48,7 +52,13 @@ record OwnerColumns(Schema schema, Rows.Row row) {
     return schema.namespace((String) row.get(column)).map(found -> Guarded.of(schema, found));
   }
 
-  /** An index or array type gets only the owner of its object, and the result is empty. */
+  /**
+   * Sets the columns with these names for the object with the row's OID, and returns that object.
+   * An index or array type gets only the owner of the object to which it belongs, and the result is
+   * empty.
+   *
+   * @param acl empty if the system table has no column for privileges
+   */
   @CanIgnoreReturnValue
   private Optional<Guarded> byOid(String owner, String acl) {
     int oid = ((Long) row.get("oid")).intValue();

@@ -66,7 +66,10 @@ final class PartitionRows {
         && table.isPartitioned();
   }
 
-  /** An index that was created with {@code ONLY} is valid once each partition has its own. */
+  /**
+   * Whether each partition has its own index for this one. An index that was created with {@code
+   * ONLY} is not valid until then.
+   */
   static boolean isComplete(Index index) {
     return childrenOf(index).size() == index.table().partitions().size();
   }
@@ -85,6 +88,7 @@ final class PartitionRows {
       if (table.isPartitioned()) {
         Type type = table.columns().get(PartitionMap.positionOf(table)).type();
         Strategy strategy = table.partitionBy().strategy();
+        // At most one partition is the default, so the sum of OIDs is its OID, or 0.
         rows.add()
             .set("partrelid", table.oid())
             .set("partstrat", Ascii.toLowerCase(strategy.name().charAt(0)))
@@ -188,6 +192,10 @@ final class PartitionRows {
         };
   }
 
+  /**
+   * Prints a value of a bound as PostgreSQL does, which quotes all but booleans, and integers and
+   * decimals without a sign.
+   */
   private static String literal(
       Visible visible, Type type, @Nullable Object value, String forNull) {
     if (value == null || value instanceof Boolean) {
@@ -204,6 +212,7 @@ final class PartitionRows {
   private static Optional<String> condition(Table parent, Table partition) {
     List<String> values = partition.partitionOf().values();
     if (values.isEmpty()) {
+      // The default partition takes the rows that fit no other partition.
       return parent.partitions().stream()
           .filter(each -> !each.equals(partition))
           .flatMap(each -> condition(parent, each).stream())

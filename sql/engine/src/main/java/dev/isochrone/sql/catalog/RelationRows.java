@@ -102,7 +102,10 @@ final class RelationRows {
         });
   }
 
-  /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
+  /**
+   * The value of {@code relhastriggers}. Foreign keys count, because PostgreSQL enforces them by
+   * triggers, and clients look for foreign keys only if this flag is set.
+   */
   private static boolean hasTriggers(Visible visible, Table table) {
     return !visible.schema().referencesFrom(table).isEmpty()
         || !table.triggers().isEmpty()
@@ -155,7 +158,7 @@ final class RelationRows {
     }
   }
 
-  /** pg_dump expects a row for each number. */
+  /** Adds the row of a dropped column. pg_dump expects a row for each column number. */
   private static void addDropped(Rows rows, RelationEntry entry, int number) {
     rows.add()
         .set("attrelid", entry.oid())
@@ -183,7 +186,10 @@ final class RelationRows {
     }
   }
 
-  /** An OID for the default of a column or the label of an enum, above those of all objects. */
+  /**
+   * Makes up an OID for the default of a column or the label of an enum, above the OIDs of all
+   * objects. The OIDs of objects are 256 apart, so the factor 16 leaves each object 4,096 numbers.
+   */
   static long memberOid(int owner, int number) {
     return (1L << 31) + (owner * 16L + number) % (1L << 31);
   }

@@ -49,6 +49,10 @@ final class RoleRows {
     }
   }
 
+  /**
+   * Whether a role shows as able to log in. Built-in roles and the roles of the cluster's access
+   * policy don't, unless the session has logged in under that name.
+   */
   private static boolean canLogIn(Roles roles, String name) {
     return roles.definition(name).has(RoleAttribute.LOGIN)
         && (name.equals(roles.login())
@@ -59,7 +63,10 @@ final class RoleRows {
     return print(role.settings());
   }
 
-  /** The limit of connections has a column of its own. */
+  /**
+   * Prints stored settings as {@code name=value}; empty if there are none. The limit of connections
+   * is left out, because it has a column of its own.
+   */
   static Optional<List<String>> print(Map<String, String> settings) {
     return Optional.of(
             settings.entrySet().stream()
@@ -102,7 +109,8 @@ final class RoleRows {
   static void members(Visible visible, Rows rows) {
     for (SqlObject member : visible.schema().roles()) {
       RoleDefinition own = (RoleDefinition) member.definition().body();
-      // SUPERUSER stands for that membership, so a dump also suits PostgreSQL.
+      // A superuser's membership in the administrators' role is left out. SUPERUSER implies it, and
+      // so a dump also suits PostgreSQL.
       Maps.filterKeys(
               own.memberships(),
               role -> !(role.equals(ClusterRoles.ADMIN) && own.has(RoleAttribute.SUPERUSER)))
@@ -117,6 +125,7 @@ final class RoleRows {
 
   static void defaults(Visible visible, Rows rows) {
     Schema schema = visible.schema();
+    // The default privileges of the whole database are listed under the schema 0.
     Map<Integer, Guarded> places = new TreeMap<>(Map.of(0, Guarded.of(schema, schema.database())));
     schema.namespaces().forEach(each -> places.put(each.oid(), Guarded.of(schema, each)));
     places.forEach((oid, place) ->
@@ -165,7 +174,7 @@ final class RoleRows {
     }
   }
 
-  /** Those that the session's role has granted or holds. */
+  /** Lists the privileges on tables and views that the session's role has granted or holds. */
   static void tablePrivileges(Visible visible, Rows rows) {
     for (Relation relation : tablesAndViews(visible)) {
       addPrivileges(
@@ -177,7 +186,7 @@ final class RoleRows {
     }
   }
 
-  /** The same for each column, including the privileges on its table. */
+  /** Lists those privileges for each column, including the ones that it has through its table. */
   static void columnPrivileges(Visible visible, Rows rows) {
     for (Relation relation : tablesAndViews(visible)) {
       Guarded table = Guarded.of(visible.schema(), relation);

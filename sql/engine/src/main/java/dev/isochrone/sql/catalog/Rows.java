@@ -69,7 +69,8 @@ final class Rows {
       list.forEach(element -> elements.add(convert(element, type.element().orElseThrow())));
       return new SqlArray(elements, type.is(Types.INT2VECTOR) || type.is(Types.OIDVECTOR) ? 0 : 1);
     } else if (type.category() == 'S' || value instanceof Character) {
-      // The standard's views show truth as words, and numbers that may be large as digits.
+      // The views of information_schema show booleans as YES and NO, and numbers that may be large
+      // as text.
       return value instanceof Boolean isTrue ? (isTrue ? "YES" : "NO") : value.toString();
     }
     return value instanceof Integer number ? Long.valueOf(number) : value;

@@ -73,8 +73,9 @@ final class SignalFunctions {
   }
 
   /**
-   * Returns false if the signal needs the action {@code operate}, which the store checks for the
-   * login.
+   * Whether the session's role may signal that session by PostgreSQL's rules. If not, the signal
+   * needs the cluster action {@code operate}, which the store checks for the login. So this throws
+   * if the login has that action but the current role lacks it.
    */
   private boolean isPermittedByRole(Backend session) {
     Authority authority = context.authority();

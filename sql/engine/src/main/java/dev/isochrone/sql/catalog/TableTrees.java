@@ -20,7 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Arranges tables in trees: each belongs to the parent of its strongest foreign key. */
+/**
+ * Arranges tables in trees, from which {@link LocalityGuess} derives localities. Each table belongs
+ * to the parent of its strongest foreign key, its <b>owner</b>. For example, {@code order_lines}
+ * may refer to both {@code orders} and {@code products}, and belongs to {@code orders} if that key
+ * cascades.
+ *
+ * <p>A tree is <b>shared</b> if it has reference data for other trees: a tree with at least as many
+ * tables refers to it, or the tenants' tree does, directly or not.
+ */
 final class TableTrees {
   private final ListMultimap<Integer, Reference> incoming;
   private final ListMultimap<Integer, Reference> outgoing;
@@ -30,8 +38,11 @@ final class TableTrees {
   private final Predicate<Table> isWritten;
 
   /**
-   * Where the keys leave a choice, it matters whether the application writes a table.
+   * Builds the trees. The keys are taken from the strongest to the weakest, and each table gets the
+   * first that closes no cycle.
    *
+   * @param isWritten whether the application writes a table; the last criterion for the strength of
+   * a key to it
    * @param tenants the OID of a table that must be a root; 0 for none
    */
   TableTrees(List<Reference> keys, Predicate<Table> isWritten, int tenants) {
@@ -46,6 +57,7 @@ final class TableTrees {
                     .filter(Reference::isMandatory)
                     .map(key -> key.child().oid())
                     .toList());
+    // The criteria, from the weightiest. A key is mandatory if each child must have a parent.
     Comparator<Reference> strength =
         Comparator.comparing(Reference::givesHome)
             .thenComparing(key -> key.isMandatory() && belowTenants.contains(key.parent().oid()))
@@ -98,14 +110,15 @@ final class TableTrees {
     return incoming.get(table.oid());
   }
 
+  /** Returns the foreign keys of the tables that belong to this one. */
   List<Reference> ownedBy(Table table) {
     return keysTo(table).stream().filter(key -> key.equals(owners.get(key.child().oid()))).toList();
   }
 
   /**
-   * Whether a table is reference data. Either a tree that is no smaller refers to its tree, as
-   * orders do to products. Or it only classifies a table that owns several, as countries do with
-   * tenants.
+   * Whether a table is reference data. Either its tree is shared, as that of products is by orders.
+   * Or it only classifies another table, as countries do with tenants: it is not written, and owns
+   * just one table, without a cascade, which in turn owns several.
    */
   boolean isShared(Table table) {
     List<Reference> owned = ownedBy(table);
@@ -124,7 +137,10 @@ final class TableTrees {
     return key.key().onDelete() == Constraint.Action.CASCADE;
   }
 
-  /** The most keys that lead to a table or to one of its parents. It is highest around tenants. */
+  /**
+   * Returns the most foreign keys that lead to a table or to one of its parents. The number is
+   * highest around the tenants' table.
+   */
   private int weight(Table table) {
     return outgoing.get(table.oid()).stream()
         .mapToInt(key -> keysTo(key.parent()).size())

@@ -17,7 +17,10 @@ import dev.isochrone.sql.type.Types;
 import java.util.Map;
 import java.util.Objects;
 
-/** The rows of {@code pg_type} and {@code pg_enum}. Layouts are PostgreSQL's, and only shown. */
+/**
+ * The rows of {@code pg_type} and {@code pg_enum}. Lengths, alignments and kinds of storage are
+ * those that PostgreSQL would show; Isochrone does not store values that way.
+ */
 final class TypeRows {
   /** The OIDs of the functions in {@code typinput}, by which drivers tell arrays and enums. */
   static final Map<String, Integer> INPUT_FUNCTIONS =
@@ -71,7 +74,10 @@ final class TypeRows {
     }
   }
 
-  /** A domain keeps its modifier to itself. */
+  /**
+   * Returns the modifier that the catalog shows for a column of this type. A domain shows none
+   * (-1), because the modifier belongs to its base type.
+   */
   static int modifier(Type type) {
     return type.isUserDefined() ? -1 : type.modifier();
   }
@@ -128,7 +134,10 @@ final class TypeRows {
     }
   }
 
-  /** False for {@code int2vector} and {@code oidvector}. */
+  /**
+   * Whether a type is a true array. False for {@code int2vector} and {@code oidvector}, which have
+   * elements, but also array types of their own.
+   */
   private static boolean isArray(Type type) {
     return type.element().isPresent() && type.arrayOid() == 0;
   }
@@ -162,7 +171,10 @@ final class TypeRows {
     return element.category() == 'S' || element.is(Types.PG_NODE_TREE) ? DEFAULT_COLLATION : 0;
   }
 
-  /** The OID in {@code pg_opclass} for an index on this type. */
+  /**
+   * Returns the OID in {@code pg_opclass} of the operator class with this name, or 0. Methods that
+   * are not inverted use the classes of B-trees.
+   */
   static Object operatorClass(IndexMethod method, String wanted) {
     long stored = (method.isInverted() ? method : IndexMethod.BTREE).oid();
     return Declaration.named("pg_opclass").constants().stream()

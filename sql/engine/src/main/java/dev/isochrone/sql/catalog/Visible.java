@@ -30,10 +30,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The objects that a session may see: those of the system, and those to which it has a right.
+ * The objects that a session may see: those of the system, and those to which it has a right. The
+ * classes that fill system tables read the schema through it.
  *
- * @param keys in a lookup, OIDs or names. The lists of relations then have only the relations that
- *     have such an OID or name themselves or in a part, with their indexes
+ * @param keys present in a <b>lookup</b>, a query such as {@code WHERE relname = 'orders'} that
+ * needs only the rows for some OIDs or names. The lists of relations then have only the relations
+ * that have such an OID or name themselves or in a part, with their indexes
  * @param isStandard whether it is for {@code information_schema}, which hides what a role can't use
  */
 record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) {
@@ -137,7 +139,10 @@ record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) 
         .findFirst();
   }
 
-  /** Any type. Only a row type needs a right: one to its relation. */
+  /**
+   * Finds a type by its OID. Only the row type of a relation needs a right: the session must see
+   * that relation.
+   */
   Optional<Type> type(long oid) {
     return Types.withOid((int) oid)
         .or(() ->
@@ -183,8 +188,9 @@ record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) 
   }
 
   /**
-   * Whether {@code information_schema} shows what needs this right. Callers from outside SQL see
-   * all that their grants name.
+   * Whether {@code information_schema} shows an object that needs this right. The test is skipped
+   * for a caller that {@code CREATE ROLE} has not made, who sees all that its grants on the cluster
+   * name.
    */
   boolean shows(Predicate<Actor> hasRight) {
     Authority authority = context.authority();

@@ -61,6 +61,10 @@ public final class AccessStatements {
         store, FormatFeature.SQL_OBJECTS, "a change of roles, privileges or policies");
   }
 
+  /**
+   * Chooses how the statement locks tables. A {@code REVOKE} that is its own transaction waits for
+   * no lock, because the role that loses its rights could hold one.
+   */
   private static Editor.Mode modeOf(AccessStatement.Body body, Context context) {
     if (body instanceof ChangeAcls grant && context.store().isOn(FormatFeature.WIDER_RIGHTS)) {
       boolean isAlone = context.transaction().stored().options().isSingleStatement();

@@ -144,7 +144,7 @@ final class AddOns {
   }
 
   static void comment(Edit edit, Definition.Comment comment) {
-    // Older dumps repeat the comment that plpgsql has anyway.
+    // Older dumps repeat the comment that plpgsql has anyway. That statement is ignored.
     if (!comment.name().name().equals(Extension.PLPGSQL.sqlName())
         || !comment.text().equals(Optional.of(Extension.PLPGSQL.comment()))) {
       SqlObject object =

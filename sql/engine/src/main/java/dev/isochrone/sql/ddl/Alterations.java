@@ -29,12 +29,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * {@code ALTER}. Its actions become steps. They are one change if none needs work on rows.
- * Otherwise they run one after the other.
+ * Runs {@code ALTER} of tables, and dispatches that of other relations, types and schemas.
+ *
+ * <p>Each action of {@code ALTER TABLE} becomes one or more <b>steps</b>, functions that change an
+ * {@link Edit}. For example, {@code ADD COLUMN} adds the column, fills it, and then adds each of
+ * its constraints. If no step needs work on rows, all steps are stored as one change. Otherwise
+ * they run one after the other, each with its validation or rewrite.
  */
 final class Alterations {
   private final Editor editor;
   private final Table table;
+  /**
+   * All changes of types in the statement. They run as one action, so the rows are rewritten once.
+   */
   private final List<Alteration.SetType> newTypes;
 
   private Alterations(Editor editor, Table table, List<Alteration> actions) {
@@ -43,6 +50,7 @@ final class Alterations {
     this.table = table;
   }
 
+  /** Chooses the weakest way to lock that suits all actions of the statement. */
   static Editor.Mode modeOf(Definition.Alter alter) {
     if (alter.actions().stream().allMatch(Alterations::isTuning)) {
       return Editor.Mode.BESIDE_WRITERS;
@@ -121,6 +129,10 @@ final class Alterations {
     }
   }
 
+  /**
+   * Runs the actions, and then what follows from them for the table's sequences, children and
+   * residency. {@code VALIDATE CONSTRAINT} comes last.
+   */
   private static void alterTable(
       Editor editor, Schema before, Table table, Definition.Alter alter) {
     new Alterations(editor, table, alter.actions()).runAll(alter.actions());
@@ -167,6 +179,8 @@ final class Alterations {
   }
 
   private void runAll(List<Alteration> written) {
+    // Of the changes of types only the first is kept, which stands for all. Other actions have the
+    // index -1.
     List<Alteration> actions =
         written.stream()
             .filter(action -> newTypes.indexOf(action) <= 0)
@@ -190,7 +204,11 @@ final class Alterations {
     }
   }
 
-  /** PostgreSQL's order: drops, changes of types, new columns, the rest, and foreign keys. */
+  /**
+   * Returns the rank by which the actions are sorted. The order is PostgreSQL's: drops, changes of
+   * types, new columns, the rest, and foreign keys. A column that a {@code USING} reads is dropped
+   * after the changes of types.
+   */
   private int pass(Alteration action) {
     if (action instanceof Alteration.DropColumn drop && isReadByUsing(drop.column())) {
       return 2;
@@ -219,6 +237,10 @@ final class Alterations {
         .anyMatch(used -> used.kind() == Mention.Kind.COLUMN && used.name().name().equals(column));
   }
 
+  /**
+   * Runs the steps of one action. If a later step of {@code ADD COLUMN} fails, the column is
+   * dropped again.
+   */
   private void run(Alteration action) {
     Edit view = editor.view();
     List<Consumer<Edit>> steps = steps(view, action);
@@ -239,7 +261,7 @@ final class Alterations {
     }
   }
 
-  /** Each step needs at most one validation or rewrite. */
+  /** Translates an action into steps, each of which needs at most one validation or rewrite. */
   private List<Consumer<Edit>> steps(Edit view, Alteration action) {
     Table now = view.current(table);
     return switch (action) {
@@ -333,6 +355,8 @@ final class Alterations {
     }
     Constraint.Key key = (Constraint.Key) constraint;
     List<Consumer<Edit>> steps = new ArrayList<>();
+    // A primary key that an index must enforce needs NOT NULL first. The rewrite for a stored key
+    // checks that itself.
     for (String column : key.isPrimary() ? key.columns() : List.<String>of()) {
       steps.add(
           step((edit, current) -> {
@@ -353,7 +377,8 @@ final class Alterations {
             .flatMap(set -> Columns.keysAtRisk(view, now, set).stream())
             .distinct()
             .toList();
-    // Only a transaction hides the new values until it has checked the keys again.
+    // The foreign keys must be checked again, and only a transaction hides the new values until
+    // then.
     if (keys.stream().anyMatch(key -> key.givesHome() || editor.transaction().isEmpty())) {
       throw Columns.inForeignKey();
     }
@@ -364,7 +389,10 @@ final class Alterations {
     return steps;
   }
 
-  /** Rows are stored by their primary key, so the index gives way to a rewrite. */
+  /**
+   * Runs {@code ADD PRIMARY KEY USING INDEX}. Rows are stored by their primary key, so the index is
+   * dropped, and the key is added like a new one.
+   */
   private List<Consumer<Edit>> makePrimary(Table now, Alteration.AdoptIndex adopt) {
     Index index = Constraints.adoptable(now, adopt.index());
     List<String> columns =
@@ -424,6 +452,7 @@ final class Alterations {
         : List.of(remove);
   }
 
+  /** Removes the primary key, which rewrites the table with a hidden key. */
   private static void dropKey(Edit edit, Table table) {
     Part key = table.primary().definition();
     edit.put(table.spec(), table.object().definition().withoutRemarks(-key.number()));

@@ -61,6 +61,11 @@ final class Attachments {
     return table;
   }
 
+  /**
+   * Makes a table a partition. It links the two definitions, checks that the rows of the table and
+   * of the default partition fit their bounds, and adds the parent's indexes, constraints and
+   * triggers.
+   */
   static void attach(
       Editor editor, QualifiedName parentName, Table table, PartitionClause.Bound bound) {
     editor.run(
@@ -87,7 +92,8 @@ final class Attachments {
     PartitionRules.checkPlacement(table);
     PartitionRules.checkColumns(parent, table, SqlState.DATATYPE_MISMATCH);
     List<String> values = valuesOf(edit, parent, table, bound);
-    // The default partition loses values, so its writers must end.
+    // The default partition may no longer take the new partition's values. A new revision stops the
+    // writers that don't know that.
     parent
         .partitionMap()
         .fallback()
@@ -105,11 +111,16 @@ final class Attachments {
                 parent.partitionBy().withPartitions(partitions.stream().map(Table::id).toList())));
   }
 
-  /** Checks a bound, and returns its {@link Part.PartitionOf#values}. */
+  /**
+   * Checks a bound, and returns its {@link Part.PartitionOf#values}: the values of a list, the two
+   * ends of a range with an empty text for an open end, or a modulus and a remainder. The default
+   * partition has none.
+   */
   private static List<String> valuesOf(
       Edit edit, Table parent, Table table, PartitionClause.Bound bound) {
     PartitionMap map = parent.partitionMap();
     Strategy strategy = parent.partitionBy().strategy();
+    // A bound without a strategy is DEFAULT, which HASH does not allow.
     if (bound.strategy().map(own -> own != strategy).orElse(strategy == Strategy.HASH)) {
       throw SqlState.INVALID_TABLE_DEFINITION
           .error(
@@ -158,6 +169,10 @@ final class Attachments {
     return strategy == Strategy.LIST ? texts.stream().distinct().toList() : texts;
   }
 
+  /**
+   * Whether an end of a range is {@code word}, which is {@code minvalue} or {@code maxvalue}. The
+   * other word at this end would make the range empty.
+   */
   private static boolean isOpenEnd(Expr expr, String word, Table table) {
     if (!(expr instanceof Expr.Name name)
         || !List.of(List.of("minvalue"), List.of("maxvalue")).contains(name.parts())) {
@@ -234,7 +249,10 @@ final class Attachments {
         parent.partitions().stream().filter(each -> !each.equals(partition)).toList());
   }
 
-  /** An index that fits belongs to that of the parent already. */
+  /**
+   * Runs {@code ALTER INDEX ... ATTACH PARTITION}, which only checks. No link between indexes is
+   * stored: a partition's index belongs to the parent's as soon as it has the same definition.
+   */
   private static void checkIndex(Edit view, QualifiedName parentName, QualifiedName name) {
     Index parent = (Index) view.relation(Definition.Kind.INDEX, parentName);
     Index index = (Index) view.relation(Definition.Kind.INDEX, name);

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code ALTER TYPE ... ALTER ATTRIBUTE}. Dropped tables and backups can hold values of the old
- * form, so a new type takes its place, and the functions follow.
+ * {@code ALTER TYPE ... ALTER ATTRIBUTE}, for a composite type that only functions use. Dropped
+ * tables and backups can hold values of the old form, so the type is not changed in place. A new
+ * type takes its name, and the functions are changed to use the new type.
  */
 final class AttributeTypes {
   private AttributeTypes() {}
@@ -47,6 +48,7 @@ final class AttributeTypes {
     edit.put(created.spec(), changed.withId(created.id()).named(created.spec().name(), old.name()));
     edit.draft().refreshTypes();
     Type next = edit.schema().type(created.oid()).orElseThrow();
+    // The OID of an array type follows that of its element.
     Map<Integer, Type> successors = Map.of(old.oid(), next, old.oid() + 1, next.array());
     for (UserFunction function : functions) {
       edit.put(

@@ -23,7 +23,8 @@ import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 
 /**
- * Writes any number of rows in small transactions, while their tables stay open.
+ * Writes any number of rows in small transactions, while their tables stay open to other writers.
+ * Undrops of rows and columns use it, as does the validation of a foreign key that moves rows.
  *
  * @param contexts makes the context of a transaction
  */
@@ -31,7 +32,10 @@ public record Backfill(Library library, Store store, Function<SqlTransaction, Co
 
   private static final int ATTEMPTS_MAX = 12;
 
-  /** A context for DDL, which begins its own transactions. */
+  /**
+   * Returns a context for DDL. Its transaction has ended already, because such DDL begins its own
+   * transactions.
+   */
   public Context context() {
     SqlTransaction ended = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     ended.rollBack();
@@ -56,7 +60,7 @@ public record Backfill(Library library, Store store, Function<SqlTransaction, Co
                 "this is no table, or it was dropped or replaced meanwhile"));
   }
 
-  /** The same, if an undrop can write it. */
+  /** Returns the table with this stored id, or throws if an undrop can't write it. */
   Table find(int tableId) {
     if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
       throw SqlException.notSupported(
@@ -103,7 +107,10 @@ public record Backfill(Library library, Store store, Function<SqlTransaction, Co
     return keys.isEmpty() ? 0 : write(schema, keys, work, 1);
   }
 
-  /** The heirs must have the rows, or a failover could take back a part of a finished undrop. */
+  /**
+   * Commits with the write concern {@code STANDBYS}. The heirs must have the rows, or a failover
+   * could take back a part of a finished undrop.
+   */
   private int write(
       Schema schema, List<Key> keys, ToIntBiFunction<Context, List<Key>> work, int attempt) {
     try (var transaction = SqlTransaction.beginBounded(store, WriteConcern.STANDBYS, () -> {})) {

@@ -44,7 +44,10 @@ final class ChildHomes {
     }
   }
 
-  /** The same for a table and its descendants, if this part of it is a key that gives homes. */
+  /**
+   * If this part of a table is a foreign key that gives homes, gives the table and its descendants
+   * the homes of that key's parent.
+   */
   static void followKey(Editor editor, Table child, Part part) {
     Edit view = editor.view();
     for (Reference key : view.schema().referencesFrom(view.current(child))) {
@@ -69,7 +72,10 @@ final class ChildHomes {
     }
   }
 
-  /** Children come first, so the rule also holds if each rewrite commits by itself. */
+  /**
+   * Gives a table and its descendants all homes of a parent. Children are rewritten before their
+   * parent, so the rule also holds if each rewrite commits by itself.
+   */
   private void extend(Table table, HomeNames parent) {
     if (!lacksHomes(table, parent)) {
       extendChildren(table, HomeNames.of(table));

@@ -39,14 +39,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes back a {@code DROP COLUMN}.
  *
- * <p>It adds a <b>successor</b> under a temporary name, so that no application uses a column that
- * is half filled. The successor takes over the stored field, which the rows keep until they are
- * written. The other rows get their values from history. Then the successor gets the column's name.
- * After a failure, the next undrop continues with the same successor.
+ * <ol>
+ * <li>It adds a column under a temporary name, the <b>successor</b>, so that no application uses a
+ * column that is half filled. If it can, the successor takes over the stored field of the dropped
+ * column. A drop leaves that field in each row until the row is next written.
+ * <li>The rows that lack the field get their values from the table's history, as of the drop.
+ * <li>The successor gets the column's name.
+ * </ol>
+ *
+ * <p>After a failure, the next undrop continues with the same successor.
  */
 public final class ColumnUndrop {
 
-  /** Keeps a table whose columns come and go well below the size limit of definitions. */
+  /**
+   * The most dropped columns that a definition remembers. It keeps a table whose columns come and
+   * go well below the size limit of definitions.
+   */
   private static final int REMEMBERED_MAX = 200;
 
   private final Backfill backfill;
@@ -61,6 +69,8 @@ public final class ColumnUndrop {
     this.editor = backfill.editor();
     this.original = table;
     this.column = dropped.column();
+    // The id is 0 if the dropping transaction had created or replaced the table. The values are
+    // then in the stored table that this transaction has published.
     boolean isInReplacement = dropped.tableId() == 0;
     HlcTimestamp moment =
         isInReplacement
@@ -68,14 +78,19 @@ public final class ColumnUndrop {
                 .orElseThrow(() -> notKept(table, column.name()))
             : dropped.at();
     this.past = PastRows.of(backfill.store(), table, moment);
-    // The transaction may have added the field, or removed it by a further rewrite.
+    // That transaction may have added the field itself, or removed it by a further rewrite.
     if (!(isInReplacement || past.source().id() == dropped.tableId())
         || !past.hasField(column.field())) {
       throw notKept(table, column.name());
     }
   }
 
-  /** The dropped columns of a table after one more drop, without those whose window has ended. */
+  /**
+   * Returns the list of dropped columns that a table's definition keeps for undrops, with this
+   * column added. Columns that were dropped before the table's window of history are left out.
+   *
+   * @param lostParts the names of the indexes and constraints that are dropped with the column
+   */
   static List<DroppedColumn> remember(
       Context context, Table table, SqlColumn column, List<String> lostParts) {
     Store store = context.store();
@@ -98,7 +113,11 @@ public final class ColumnUndrop {
     return all.subList(Math.max(0, all.size() - REMEMBERED_MAX), all.size());
   }
 
-  /** A drop must also work for a caller who can't read the rows, or outside their domain. */
+  /**
+   * Returns the moment as of which an undrop will read the column. It falls back to this node's
+   * clock, because a drop must also work for a caller who can't read the rows, or is outside their
+   * domain.
+   */
   private static HlcTimestamp momentOfDrop(Store store, TableSpec table) {
     try {
       return store.canRead(table) ? presentMoment(store, table) : store.now();
@@ -160,7 +179,8 @@ public final class ColumnUndrop {
     Table table = edit.current(original);
     DroppedColumn dropped = droppedIn(table);
     if (table.definition().column(dropped.successor()).isPresent()) {
-      // The change that added it may not have stopped all writers that don't know it.
+      // An earlier undrop has added the successor, but may have failed before it stopped all
+      // writers that don't know the column. A new revision stops them.
       edit.change(table, TableDefinition::revised);
       return;
     }
@@ -170,7 +190,8 @@ public final class ColumnUndrop {
             column.name(),
             dropped.column().type(),
             field -> Layouts.isFieldUsed(table, field));
-    // A rewrite removes the field, and an earlier successor may have put other values into it.
+    // The old field is of no use if a rewrite has removed it, or if an earlier successor may have
+    // put other values into it.
     boolean keepsField =
         table.spec().id() == dropped.tableId()
             && dropped.successor() == 0
@@ -198,7 +219,11 @@ public final class ColumnUndrop {
             .with(table.definition().with(successor).withKnownFields(spec.columns().size())));
   }
 
-  /** The text has missed all renames, so the name of a sequence may mean another one by now. */
+  /**
+   * Returns the dropped column's default if it can still be used. Its text has missed all renames
+   * since the drop. So a default that names a relation, such as a sequence, is not used: the name
+   * may mean another one by now.
+   */
   private static Optional<String> usableDefault(Edit edit, Table table, SqlColumn dropped) {
     Optional<String> text =
         dropped
@@ -215,7 +240,10 @@ public final class ColumnUndrop {
     }
   }
 
-  /** Returns the successor. */
+  /**
+   * Scans the table, and fills the successor in each row that may lack its value. Returns the
+   * successor.
+   */
   private SqlColumn fill() {
     Edit view = editor.view();
     Table table = view.current(original);
@@ -242,7 +270,10 @@ public final class ColumnUndrop {
     return successor;
   }
 
-  /** Returns how many of the rows stay null. */
+  /**
+   * Locks these rows, and gives each its value as of the drop. A row that did not exist then gets
+   * the default. Returns how many of the rows stay null.
+   */
   private int fill(Context context, Table table, int at, List<Key> keys) {
     RowCodec codec = droppedIn(table).codec(past.source());
     Defaults defaults = new Defaults(backfill.library(), context);
@@ -280,7 +311,11 @@ public final class ColumnUndrop {
     return nulls;
   }
 
-  /** Whether a row without the field would show this value. Any update may have stored it since. */
+  /**
+   * Whether a row may have lost its value: it shows null, or the value of rows without the field.
+   * An update since the drop may have stored that stand-in, so the presence of the field proves
+   * nothing.
+   */
   private boolean mayLackValue(@Nullable Object value) {
     return value == null || StoredValues.encode(value).equals(column.missing());
   }
@@ -309,7 +344,7 @@ public final class ColumnUndrop {
         new Alteration.RenameColumn(successorIn(table).name(), column.name()));
   }
 
-  /** Returns the cause if it fails. */
+  /** Restores {@code NOT NULL} if the column had it. Returns the cause if that fails. */
   private Optional<String> bringNotNull() {
     if (!column.isNotNull()) {
       return Optional.empty();

@@ -66,7 +66,10 @@ final class Columns {
         "column \"%s\" of relation \"%s\" already exists", name, relation.name());
   }
 
-  /** A further plain column. */
+  /**
+   * Returns the table's next column, without default or constraints. It gets a stored field that is
+   * not in use.
+   */
   static SqlColumn next(
       TableDefinition table, String name, Type type, Predicate<String> isFieldUsed) {
     if (table.lastNumber() >= COLUMNS_MAX) {
@@ -117,7 +120,8 @@ final class Columns {
   }
 
   /**
-   * Adds a column. The existing rows show its default, unless that is volatile: see {@link #fill}.
+   * Adds a column without writing any row. If its default is not volatile, the value is stored in
+   * the definition, and rows that lack the field show it. For other defaults, see {@link #fill}.
    */
   static void add(Edit edit, Table table, Definition.Column written) {
     addPlain(edit, table, written.name(), edit.resolver().type(written.type()));
@@ -162,7 +166,11 @@ final class Columns {
         .filter(each -> !each.isVolatile() && !column.isGenerated());
   }
 
-  /** Evaluates the volatile default of a new column for each existing row. */
+  /**
+   * Plans a rewrite that gives each existing row its value of a new column, if {@code add} could
+   * not store one value for all. That is so for a volatile default or a generated column. It is
+   * also so for a domain that refuses nulls, whose check must fail if there are rows.
+   */
   static void fill(Edit edit, Table table, String name) {
     SqlColumn column = get(table, name);
     if (column.effectiveDefault().isPresent()
@@ -199,7 +207,10 @@ final class Columns {
     }
   }
 
-  /** A check keeps new nulls out while the existing rows are validated. */
+  /**
+   * Runs {@code SET NOT NULL}. A temporary check keeps new nulls out while the existing rows are
+   * validated. The validation then replaces the check by the column's flag.
+   */
   static void setNotNull(Edit edit, Table table, String name) {
     SqlColumn column = get(table, name);
     if (!column.isNotNull()) {
@@ -230,7 +241,12 @@ final class Columns {
     edit.change(table, each -> each.with(column.withNotNull(false)));
   }
 
-  /** {@code USING} reads the table as it was before the statement changed any type. */
+  /**
+   * Changes a column's type, and plans a rewrite unless the stored values can stay.
+   *
+   * @param before the table before the statement changed any type, which is what {@code USING}
+   * reads
+   */
   static void setType(Edit edit, Table before, Alteration.SetType set) {
     Table table = edit.current(before);
     SqlColumn old = get(table, set.column());
@@ -276,6 +292,7 @@ final class Columns {
       edit.change(table, each -> each.with(column));
     } else {
       int at = table.position(old.number());
+      // Whether a restore can derive the new values from the old ones, by way of their text.
       boolean isDerivable =
           isSameValue(source, old, edit, type)
               && convertsAsText(old.type())
@@ -321,6 +338,10 @@ final class Columns {
         .withHint("Drop the foreign key, change the types, and add it again.");
   }
 
+  /**
+   * Whether a change of type needs no new values: {@code USING} computes nothing, no new domain
+   * must be checked, and the cast changes no value.
+   */
   private static boolean keepsValues(Edit edit, SqlColumn old, Alteration.SetType set) {
     Type type = edit.resolver().type(set.type());
     return set.using().stream().allMatch(using -> isSameValue(using.expr(), old, edit, type))
@@ -364,6 +385,11 @@ final class Columns {
     checkConvertible(edit, table, column, type, isKept);
   }
 
+  /**
+   * Refuses a new type that the column's triggers, indexes or special role don't allow.
+   *
+   * @param isKept whether the stored values stay as they are
+   */
   static void checkConvertible(
       Edit edit, Table table, SqlColumn column, Type type, boolean isKept) {
     int number = column.number();

@@ -146,7 +146,7 @@ final class Constraints {
     edit.change(table, each -> each.with(key.withDeferral(allowed(edit, alter.deferral()))));
   }
 
-  /** Returns the deferral if all nodes can read it. */
+  /** Returns the deferral, or throws if it needs a format that not all nodes can read yet. */
   static Deferral allowed(Edit edit, Deferral deferral) {
     if (deferral.isDeferrable() && !edit.store().isOn(FormatFeature.DEFERRABLE_CONSTRAINTS)) {
       throw FormatChecks.notSupported(edit.store().hasControllers(), "deferrable constraints");
@@ -232,7 +232,10 @@ final class Constraints {
     }
   }
 
-  /** Rows that take their homes from each other would never come to rest. */
+  /**
+   * Refuses a key that would close a cycle of {@code home_of}. Rows that take their homes from each
+   * other would never come to rest.
+   */
   private static void checkHomes(Edit edit, Reference reference) {
     if (reference.givesHome()
         && Reference.homeLineage(edit.schema(), reference.parent()).stream()
@@ -254,6 +257,10 @@ final class Constraints {
     }
   }
 
+  /**
+   * Whether the placements show that each child has the home of its parent: both tables are pinned
+   * to the same region, or the key pairs their home columns.
+   */
   private static boolean hasSameHome(Reference reference) {
     HomeRule child = reference.child().spec().placement().rule();
     HomeRule parent = reference.parent().spec().placement().rule();

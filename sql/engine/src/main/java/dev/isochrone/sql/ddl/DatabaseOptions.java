@@ -77,7 +77,10 @@ record DatabaseOptions(
         locales.isEmpty() ? Optional.empty() : Optional.of(collation(locales)));
   }
 
-  /** As in PostgreSQL, the owner may limit connections. The other limits protect its neighbours. */
+  /**
+   * Checks the right to change a database's limits. As in PostgreSQL, its owner may limit
+   * connections. The other limits protect other databases, so only a superuser may change them.
+   */
   static void checkLimits(Map<String, String> before, Map<String, String> after, Context context) {
     for (Limit limit : Limit.changed(before, after)) {
       FormatChecks.require(context.store(), FormatFeature.WIDER_RIGHTS, "a limit of a database");
@@ -89,6 +92,10 @@ record DatabaseOptions(
     }
   }
 
+  /**
+   * Turns the locale options into one collation. {@code LC_COLLATE} or {@code ICU_LOCALE} gives the
+   * order, and {@code LC_CTYPE} the rules for upper and lower case.
+   */
   private static Collation collation(Map<String, String> locales) {
     String both = locales.getOrDefault("locale", Collation.UNICODE.locale());
     if (Ascii.equalsIgnoreCase(locales.getOrDefault("locale_provider", ""), "builtin")) {

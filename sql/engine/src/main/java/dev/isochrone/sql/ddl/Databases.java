@@ -34,16 +34,28 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Creates, alters and drops databases, in the session's transaction. */
+/**
+ * Creates, alters and drops databases, in the session's transaction.
+ *
+ * <p>A database is an object without rows, and owns all stored namespaces that begin with its
+ * prefix, such as {@code shop__}. A drop leaves a record of the name. Without it, a late connection
+ * to that name would reach the default database.
+ */
 public final class Databases {
-  /** Test runners drop databases with random names, so the oldest drops are forgotten. */
+  /**
+   * The most records of dropped databases. Test runners drop databases with random names, so the
+   * oldest records are forgotten.
+   */
   static final int DROPPED_MAX = 100;
 
   private static final DatabaseState DROPPED =
       new DatabaseState(
           /* isDropped= */ true, /* isTemplate= */ false, /* allowsConnections= */ false, Map.of());
 
-  /** A session ends a moment after its client has left. PostgreSQL waits as long. */
+  /**
+   * How long to wait for the other sessions of a database to end. A session ends a moment after its
+   * client has left. PostgreSQL waits as long.
+   */
   private static final Duration SESSIONS_WAIT = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -218,7 +230,11 @@ public final class Databases {
         .forEach(edit.draft()::drop);
   }
 
-  /** A session that comes later, or whose node is silent, ends when it learns of the drop. */
+  /**
+   * Waits until no other session uses a database, and with {@code isForced} terminates those that
+   * do. A session that connects later, or whose node does not answer, ends when it learns of the
+   * drop.
+   */
   private void awaitUnused(Database database, boolean isForced) {
     Backends backends =
         context.store().backends(context.activity().node(), context::checkCancelled);

@@ -24,7 +24,10 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Runs DDL. */
+/**
+ * The entry point for DDL, except that of databases, roles and privileges. It chooses how a
+ * statement locks its tables, and passes the statement to the class for its kind.
+ */
 public final class Definitions {
   private Definitions() {}
 
@@ -47,7 +50,10 @@ public final class Definitions {
             && isShared.test(reindex.name()));
   }
 
-  /** Readers can use the stored tables beside most statements, because their edits are private. */
+  /**
+   * Chooses how a statement takes effect and locks. Most statements let readers go on, because
+   * their edits are private to the transaction until it commits.
+   */
   private static Editor.Mode modeOf(Library library, Context context, Definition statement) {
     if (!isTransactional(library, context, statement)) {
       return Editor.Mode.AT_ONCE;
@@ -164,6 +170,10 @@ public final class Definitions {
     create.owner().ifPresent(owner -> Owners.set(edit, Guarded.of(object), owner));
   }
 
+  /**
+   * Runs {@code COMMENT ON}. A comment is stored in its object's definition under a subject: 0 for
+   * the object, a column's number, or the negated number of an index or constraint.
+   */
   private static void comment(Edit edit, Definition.Comment comment) {
     SqlObject object;
     int subject = 0;

@@ -28,8 +28,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Turns the work of DDL on rows into tasks, and runs such tasks in another residency domain. No
- * node may read the rows of all domains, so each domain does the work on its own rows.
+ * Turns the work of DDL on rows into tasks, and runs such tasks in another residency domain.
+ *
+ * <p>With residency by home, no node may read the rows of all domains. So the gateway validates or
+ * rewrites only the rows of its own domain, and records that work as {@link Task}s by the static
+ * methods of this class. One node in each other domain, its <b>delegate</b>, repeats the tasks on
+ * its rows by {@code run}.
  */
 public final class DomainTasks {
   /** The settings on which the values of expressions depend. */
@@ -46,13 +50,17 @@ public final class DomainTasks {
   private final Context context;
   private final SqlTransaction transaction;
 
-  /** The context has a delegate's workspace, and its transaction. */
+  /**
+   * Prepares to run tasks at a delegate. The context must have the delegate's workspace and
+   * transaction.
+   */
   public DomainTasks(Library library, Context context) {
     this.editor = new Editor(library, context, Editor.Mode.WITHOUT_WRITERS);
     this.context = context;
     this.transaction = editor.transaction().orElseThrow();
   }
 
+  /** Returns the task that passes on the session's user, times and settings. */
   private static Task sessionOf(Context context, Table table) {
     List<List<String>> settings =
         SETTINGS.stream()
@@ -68,6 +76,10 @@ public final class DomainTasks {
             settings));
   }
 
+  /**
+   * Returns the tasks that repeat a rewrite. Each conversion travels as the column's position, the
+   * text of its expression, and whether it replaces only nulls.
+   */
   static List<Task> of(Context context, Rewrite rewrite) {
     List<List<?>> values = new ArrayList<>();
     rewrite
@@ -81,7 +93,9 @@ public final class DomainTasks {
   }
 
   /**
-   * Checks the rows here. Other domains follow at the commit, or at once if the part is committed.
+   * Validates the rows of this domain, and arranges that for the other domains. If the transaction
+   * has edited the table, they follow at its commit. Otherwise the index or constraint is committed
+   * already, and they validate at once.
    */
   static void validate(Editor editor, Validation work) {
     Context context = editor.context();
@@ -96,6 +110,8 @@ public final class DomainTasks {
     List<Task> tasks =
         List.of(sessionOf(context, table), new Task(Kind.VALIDATE, table.oid(), arguments));
     boolean isEdited = workspace.definitions().isEdited(table.spec());
+    // An index build is also recorded for a table in one domain, because a later statement may give
+    // the table a residency.
     boolean isLogged = isEdited && (isDivided || work.part() instanceof Part.Indexed);
     workspace.domainLog().run(table, isLogged ? tasks : List.of(), () -> work.checkRows(editor));
     if (isDivided && !isEdited) {
@@ -108,7 +124,10 @@ public final class DomainTasks {
     }
   }
 
-  /** Whether a foreign key leads to global rows or entries that only this node has so far. */
+  /**
+   * Whether a foreign key leads to a global table with uncommitted rows or entries, which only this
+   * node has so far.
+   */
   private static boolean hasPrivateParents(Workspace workspace, Part part) {
     return part instanceof Part.ForeignKey key
         && workspace
@@ -152,7 +171,10 @@ public final class DomainTasks {
     }
   }
 
-  /** False until the step that adds this domain to the table's residency. */
+  /**
+   * Whether this domain can have rows of a table. False until the step that adds this domain to the
+   * table's residency.
+   */
   private static boolean mayHaveRows(Table table) {
     return table.spec().placement().domains().isEmpty()
         || table.border().domainOf(table.spec()).isPresent();
@@ -182,6 +204,10 @@ public final class DomainTasks {
     new Rewrite(before, values).copyRows(view, transaction, context.workspace());
   }
 
+  /**
+   * Validates this domain's rows. A delegate can't see parents that the gateway has not committed,
+   * so it then refuses any row that needs a parent.
+   */
   private void checkRows(Table table, Task task, TableReader reader) {
     Part part =
         table.definition().parts().stream()

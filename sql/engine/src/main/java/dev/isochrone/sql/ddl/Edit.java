@@ -36,8 +36,12 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * One attempt to change definitions. It finds objects by their names, and collects changes, notices
- * and work on existing rows. Each change replaces the objects of {@link #schema}.
+ * One attempt of a statement to change definitions. It wraps a {@link Draft}, finds objects by
+ * their names, and collects notices and the work that existing rows need. The {@link Editor} stores
+ * the draft afterwards, and does that work.
+ *
+ * <p>The objects of {@link #schema} are immutable, and each change replaces them. So a {@code
+ * Table} from before a change is outdated, and {@code current} returns its new form.
  */
 final class Edit {
   private final Editor editor;
@@ -170,7 +174,10 @@ final class Edit {
     Preconditions.checkState(isFree(schema, name, /* maySkip= */ false));
   }
 
-  /** An index has no row type, so it needs only this. A composite type counts as a relation. */
+  /**
+   * Like {@code isFree}, but ignores types other than composite ones, which count as relations.
+   * That suffices for an index, which has no row type.
+   */
   boolean isFreeAmongRelations(String schema, String name, boolean maySkip) {
     if (schema().relation(schema, name).isPresent()
         || schema().type(schema, name).filter(UserTypes::isRelation).isPresent()) {
@@ -215,13 +222,20 @@ final class Edit {
         body);
   }
 
-  /** Stores a definition. It gets an id of its own if it was derived from its table, or copied. */
+  /**
+   * Checks a definition, and puts it into the draft.
+   *
+   * <p>Two kinds of definition get a new id here. One without an id is new, or was only derived
+   * from a table that was created outside SQL. A <b>copy</b> was written for a table with another
+   * stored name, and still has the id of that original.
+   */
   void put(TableSpec spec, ObjectDefinition definition) {
     if (spec.attributes()
         .isBeingRestored()) { // The restore would take this definition for its own.
       schema().table(spec.name()).ifPresent(Table::checkRestored);
     }
     boolean isCopy = !definition.storedName().equals(spec.name());
+    // The lowest bit is set because 0 means no id.
     long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
     String name = isCopy ? spec.name().table() : definition.name();
     ObjectDefinition.Body body = definition.body();
@@ -238,6 +252,7 @@ final class Edit {
       GeneratedColumns.check(spec, table);
       body = isCopy ? withoutLinks(table) : table;
     }
+    // A table keeps the default collation under which it was first defined.
     ObjectDefinition collated =
         (definition.id() == 0
                 && definition.hasDefaultCollation()
@@ -247,7 +262,10 @@ final class Edit {
     draft.put(spec, collated.withId(id).named(spec.name(), name).with(body));
   }
 
-  /** The indexes and foreign keys in a copied definition belong to the original. */
+  /**
+   * Removes from a copied definition the parts that belong to the original: foreign keys, triggers,
+   * the link to a partitioned table, and indexes other than the stored key.
+   */
   private static TableDefinition withoutLinks(TableDefinition copied) {
     TableDefinition own = copied;
     for (Part part : copied.parts()) {
@@ -274,7 +292,10 @@ final class Edit {
     }
   }
 
-  /** Makes sure that a table has an id by which other definitions can refer to it. */
+  /**
+   * Makes sure that a table has an id by which other definitions can refer to it. A table that was
+   * created outside SQL has none until its definition is stored.
+   */
   Table adopt(Table table) {
     return schema()
         .table(table.id())
@@ -294,7 +315,11 @@ final class Edit {
     return current(table);
   }
 
-  /** Adds a part to a table. If it is to be valid, the existing rows are validated afterwards. */
+  /**
+   * Adds an index or constraint to a table. In a new table it is valid at once. In an existing
+   * table it begins as not valid, and if it is meant to be valid, a validation of the rows is
+   * planned.
+   */
   void add(Table table, Part part) {
 
     boolean isNew = draft.isNew(table.spec());
@@ -304,10 +329,12 @@ final class Edit {
     }
   }
 
+  /** Plans a validation, which runs after the draft is stored. */
   void then(Validation work) {
     validation = Optional.of(work);
   }
 
+  /** Plans a rewrite. Several rewrites of one edit become one pass over the rows. */
   void then(Rewrite work) {
     rewrite = Optional.of(rewrite.map(earlier -> earlier.with(work)).orElse(work));
   }

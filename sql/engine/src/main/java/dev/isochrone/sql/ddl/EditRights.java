@@ -27,6 +27,15 @@ import java.util.stream.Stream;
 
 /**
  * Checks each change of a draft against the role of its session, whichever statement has made it.
+ *
+ * <p>Two kinds of rights can permit a change. <b>Privileges</b> are those of SQL, including
+ * ownership, and the engine checks them. <b>Grants</b> are those of the cluster, from {@code
+ * isochrone grant}, and the store checks them. When the engine has permitted a change, it
+ * <b>vouches</b> for the table: it tells the store to let this connection use the table without a
+ * grant.
+ *
+ * <p>A change that no privilege permits is called unowned, and needs grants. Some objects are
+ * <b>reserved</b>: no grant suffices for them, and only their owners may change them.
  */
 record EditRights(Edit edit, Actor actor, Schema before) {
   static void check(Edit edit) {
@@ -47,7 +56,8 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         (actor.isSuperuser() || edit.isAuthorized())
             ? List.of()
             : new EditRights(edit, actor, draft.basis()).findUnowned(former);
-    // The store checks the caller's grants, unless it has been told that a privilege suffices.
+    // A caller that CREATE ROLE has not made is left to the store's check of its grants. That is
+    // not possible if an object has a real owner, or the store has been told to skip that check.
     if (!unowned.isEmpty()
         && actor.isPlainCaller()
         && all.stream()
@@ -60,7 +70,10 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     all.forEach(object -> actor.vouchFor(object, /* isWritten= */ true));
   }
 
-  /** For a statement that works on the rows of a table, perhaps without changing its definition. */
+  /**
+   * Checks the right to alter a table, for a statement that works on its rows and may not change
+   * its definition at all.
+   */
   static void requireAlterable(Edit edit, SqlObject object) {
     Actor actor = edit.authority().current();
     if (actor.owns(Guarded.of(object))) {
@@ -72,7 +85,10 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     }
   }
 
-  /** DDL can read and write rows, which the store does not check once a table is vouched for. */
+  /**
+   * Requires grants to change the schema, and to read and write. DDL can read and write rows, and
+   * the store does not check that once the table is vouched for.
+   */
   private static void requireGrant(Edit edit, SqlObject object) {
     Actor actor = edit.authority().current();
     SqlObject subject = subject(edit.schema(), object);
@@ -86,10 +102,12 @@ record EditRights(Edit edit, Actor actor, Schema before) {
   }
 
   /**
-   * With a change of these objects, a mere grant would pass policies or borrow the owner's rights.
+   * Whether only its owner may change an object. A caller with a mere grant could otherwise get
+   * around row security, change a role, or have its own code run with the owner's rights.
    */
   private static boolean isReserved(Actor actor, Schema schema, SqlObject object) {
-    // A view runs with the rights of the views and policies that read it.
+    // A view runs with the rights of the views and policies that read it, so it is reserved if any
+    // of them is.
     return Iterables.any(
         Traverser.<SqlObject>forGraph(each ->
                 each.definition().body() instanceof ObjectDefinition.Query
@@ -104,6 +122,10 @@ record EditRights(Edit edit, Actor actor, Schema before) {
                 || (lends(schema, each) && !actor.countsAs(each.protection().owner())));
   }
 
+  /**
+   * Whether an object can run with its owner's rights: a function, or a view that has a real owner
+   * or privileges of its own.
+   */
   private static boolean lends(Schema schema, SqlObject object) {
     return object.definition().body() instanceof FunctionDefinition
         || (schema.dependencies().queryOf(object).isPresent()
@@ -117,12 +139,19 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         .forEach(object -> actor.requireOwner(Guarded.of(object)));
   }
 
-  /** Indexes and the sequences of columns count as their table. */
+  /**
+   * Returns the object whose rights decide. For an index or the sequence of a column, that is its
+   * table.
+   */
   private static SqlObject subject(Schema schema, SqlObject object) {
     return object.definition().owner().flatMap(schema::object).orElse(object);
   }
 
-  /** The objects whose changes no privilege permits. */
+  /**
+   * Returns the objects whose changes no privilege permits. Throws if one of them is reserved.
+   *
+   * @param former the changed and dropped objects, as they were before
+   */
   private List<SqlObject> findUnowned(List<SqlObject> former) {
     List<SqlObject> unowned = new ArrayList<>();
     for (SqlObject old : former) {
@@ -131,6 +160,8 @@ record EditRights(Edit edit, Actor actor, Schema before) {
       }
     }
     for (SqlObject result : edit.draft().results()) {
+      // An object that keeps its schema and its table was checked above. Any other counts as new in
+      // its place.
       if (before
           .objectWithOid(result.oid())
           .filter(old ->
@@ -149,6 +180,12 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     return unowned;
   }
 
+  /**
+   * Whether a privilege permits the change or drop of an existing object. The owner may do
+   * anything. The owner of its schema, or of a database that is being dropped, may drop it, and
+   * {@code CREATEDB} permits removing the record of a dropped database. Other roles may only add
+   * triggers to a table, with {@code TRIGGER}, or refer to it, with {@code REFERENCES}.
+   */
   private boolean canChange(SqlObject old) {
     Guarded subject = Guarded.of(subject(before, old));
     SqlObject next = edit.schema().objectWithOid(old.oid()).orElse(null);
@@ -171,7 +208,8 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         || !now.parts().containsAll(was.parts())) {
       return false;
     }
-    // A new foreign key only revises its parent.
+    // If the parts are the same, the table is the parent of a new foreign key, which only raises
+    // its revision.
     return now.parts().equals(was.parts())
         ? (now.revision() > was.revision() && actor.holds(subject, Privilege.REFERENCES))
         : (now.parts().stream()

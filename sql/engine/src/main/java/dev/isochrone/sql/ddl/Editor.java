@@ -32,22 +32,36 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs edits for a session: it stores their drafts, and does the work that they ask for.
+ * Runs the steps of DDL for a session. For each step it makes an {@link Edit}, checks the rights,
+ * locks the affected tables and stores the draft. Then it does the work on rows that the step has
+ * planned.
  *
- * @param online if present, it takes the rewrites and the locks, and does that work later
+ * <p>A step can run several times, because it is repeated if the schema has changed meanwhile. So a
+ * step should change only its edit.
+ *
+ * @param online present during a change of locality that leaves its tables open. It then takes over
+ * the rewrites and the locks, and does that work later
  */
 record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrites> online) {
 
-  /** How edits take effect, and what they exclude from their tables until the commit. */
+  /**
+   * How edits take effect, and whom they lock out of their tables. In all modes but {@code
+   * AT_ONCE}, the edits belong to the session's transaction, and the locks last until its end.
+   * {@code WITHOUT_WRITERS} locks out writers, and {@code WITHOUT_READERS} also readers.
+   */
   enum Mode {
     /** Each edit commits by itself, and tables stay open during the work on their rows. */
     AT_ONCE,
     /** Like WITHOUT_WRITERS, but new writers pass while the edit waits for earlier ones. */
     GENTLY,
-    /** For comments and privileges. Like WITHOUT_WRITERS if the edit changes anything else. */
+    /**
+     * For comments and privileges, which let writers go on. Like WITHOUT_WRITERS if the edit
+     * changes anything else.
+     */
     BESIDE_WRITERS,
     /**
-     * For a lone {@code REVOKE}. The same, but it waits for no lock, which its target could hold.
+     * For a {@code REVOKE} that is its own transaction. Like BESIDE_WRITERS, but it does not wait
+     * for its lock, which the role that loses its rights could hold.
      */
     PAST_LOCKS,
 
@@ -68,14 +82,16 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     return mode == Mode.AT_ONCE ? Optional.empty() : Optional.of(context.transaction());
   }
 
-  /** An edit of the newest schema that is only read. */
+  /** Returns an edit of the newest schema for looking objects up. It is never stored. */
   Edit view() {
     return new Edit(this, new Draft(context.workspace().schema()));
   }
 
-  /** Runs one step with its work. */
+  /** Runs one step, stores its changes, and does the rewrite or validation that it has planned. */
   @CanIgnoreReturnValue
   Edit run(Consumer<Edit> step) {
+    // Without a transaction, a draft that needs a rewrite is not stored here. rewriteAtOnce runs
+    // the step again, and commits the definition together with the rows.
     Edit edit = store(step, each -> mode != Mode.AT_ONCE || each.rewrite().isEmpty());
     if (edit.rewrite().isPresent() && online.isPresent()) {
       online.get().add(edit);
@@ -90,7 +106,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     return edit;
   }
 
-  /** Runs work that would keep writers waiting, once it is their time to wait. */
+  /**
+   * Runs work that would keep writers waiting. During an online rewrite, it is put off until the
+   * tables are closed. Otherwise it runs now.
+   */
   void whenClosed(Consumer<Editor> work) {
     online.ifPresentOrElse(rewrites -> rewrites.whenClosed(work), () -> work.accept(this));
   }
@@ -105,8 +124,9 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
   }
 
   /**
-   * Stores several steps as one change, unless one of them needs work on rows. Without a
-   * transaction, it has then checked that they are possible.
+   * Tries to store several steps as one change. If one of them needs work on rows, it stores
+   * nothing and returns false. Without a transaction, it has then still tried all steps, so that an
+   * impossible one fails before any takes effect.
    */
   boolean tryAtOnce(List<Consumer<Edit>> steps) {
     Edit edit =
@@ -122,7 +142,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     return !edit.hasWork();
   }
 
-  /** Takes back the first part of a failed statement, if the rollback won't. */
+  /**
+   * Runs a step that takes back the first part of a failed statement. It does nothing in a
+   * transaction, whose rollback does that.
+   */
   void undo(RuntimeException failure, Consumer<Edit> step) {
     if (mode != Mode.AT_ONCE) {
       return;
@@ -138,7 +161,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     }
   }
 
-  /** The same for a statement that has written rows, and so may have closed their table. */
+  /**
+   * Like {@code undo}, for a statement that has written rows. It first rolls those back, because
+   * writing them may have closed their table.
+   */
   void undoFilled(RuntimeException failure, Consumer<Edit> step) {
     if (mode == Mode.AT_ONCE) {
       context.transaction().rollBack();
@@ -146,6 +172,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     }
   }
 
+  /** Runs a step, and stores its draft if the edit passes the test {@code isStored}. */
   private Edit store(Consumer<Edit> step, Predicate<Edit> isStored) {
     SqlTransaction transaction = context.transaction();
     Function<Draft, Edit> attempt =
@@ -160,7 +187,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     return mode == Mode.AT_ONCE ? storeAtOnce(attempt) : editLocked(context.workspace(), attempt);
   }
 
-  /** A change would fail the open transactions of its tables' writers, so it waits for them. */
+  /**
+   * Commits an edit by itself. The change would fail the open transactions of its tables' writers,
+   * so it waits for them by locking the tables, and releases the locks afterwards.
+   */
   private Edit storeAtOnce(Function<Draft, Edit> attempt) {
     int lockMark = context.locks().savepoint();
     try {
@@ -183,6 +213,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     }
   }
 
+  /**
+   * Stores an edit in a workspace. The workspace asks for the locks after each attempt, and their
+   * modes depend on what that attempt has changed.
+   */
   private Edit editLocked(Workspace workspace, Function<Draft, Edit> attempt) {
     AtomicReference<Consumer<TableSpec>> locker = new AtomicReference<>();
     return workspace.edit(
@@ -194,6 +228,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
         });
   }
 
+  /** Returns what locks a table for this edit, as the mode demands. */
   private Consumer<TableSpec> lockerOf(Edit edit, Draft draft) {
     if (online.isPresent()) {
       return online.get()::reserve;
@@ -222,8 +257,9 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
   }
 
   /**
-   * The lock that excludes the transactions whose commits a change would fail. A later write of the
-   * table raises it: {@link SessionLocks#excludeRowLocks}.
+   * Returns the weakest lock that keeps out the transactions whose commits this change would fail.
+   * If the transaction later writes the table, {@link SessionLocks#excludeRowLocks} takes a
+   * stronger one.
    *
    * @param after null if the table is dropped
    */
@@ -249,6 +285,12 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     return edit;
   }
 
+  /**
+   * Refuses to change a table that the session's transaction relies on. An edit that commits by
+   * itself can't change a table whose rows the transaction has written or locked. And while
+   * deferred checks of a table are pending, no edit may drop it, change its columns, or add or
+   * change a part.
+   */
   private void checkUnused(SqlTransaction transaction, Draft draft, TableSpec spec) {
     if (mode == Mode.AT_ONCE && transaction.table(spec).isDependency()) {
       String name =

@@ -20,8 +20,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the existing rows against a foreign key. If the key gives them their homes, it also moves
- * the rows whose parents are elsewhere: in the session's transaction, or else in small ones.
+ * Checks the existing rows against a foreign key, batch by batch. An <b>orphan</b> is a row without
+ * a parent, and fails the check.
+ *
+ * <p>If the key gives the rows their homes, it also moves the <b>strays</b>, the rows whose parents
+ * are in another home. They move in the session's transaction, or without one in small transactions
+ * of their own.
  */
 final class ForeignKeyCheck {
   private final Editor editor;
@@ -51,7 +55,8 @@ final class ForeignKeyCheck {
     }
     if (!orphans.isEmpty()) {
       violation = Violations.noParent(reference, orphans.get(0), context);
-      // Moves outside a transaction outlast the failure, so an undrop goes on with the other rows.
+      // Moves outside a transaction stay in effect after the failure. So the check of an undrop
+      // goes on to move the other rows, and finish() throws.
       if (!isHomeKey || editor.transaction().isPresent()) {
         throw violation;
       }

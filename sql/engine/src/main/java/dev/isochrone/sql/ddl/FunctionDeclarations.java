@@ -145,6 +145,7 @@ final class FunctionDeclarations {
       } else if (clause instanceof Control.Reset reset) {
         reset.name().ifPresentOrElse(settings::remove, settings::clear);
       } else if (clause instanceof Control.Show current) {
+        // The parser represents SET ... FROM CURRENT as a SHOW.
         current
             .name()
             .ifPresent(name -> settings.put(name, edit.context().setting(name).orElse("")));
@@ -153,7 +154,10 @@ final class FunctionDeclarations {
     return definition.with(traits, settings);
   }
 
-  /** The calls of the old function must stay valid. */
+  /**
+   * Refuses a {@code CREATE OR REPLACE} after which calls of the old function would no longer be
+   * valid.
+   */
   static void checkReplacement(UserFunction function, FunctionDefinition next) {
     FunctionDefinition old = function.definition();
     if (old.isProcedure() != next.isProcedure()) {

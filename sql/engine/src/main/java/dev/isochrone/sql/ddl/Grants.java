@@ -42,6 +42,7 @@ record Grants(Edit edit, AclChange change) {
         .forEach(signature -> apply(Guarded.of(UserFunctions.get(edit, signature).object())));
 
     for (String schema : statement.inSchemas()) {
+      // ALL FUNCTIONS leaves out procedures, and ALL PROCEDURES leaves out functions.
       edit.schema().objectsIn(edit.namespace(schema)).stream()
           .filter(object ->
               !(object.definition().body() instanceof FunctionDefinition function)
@@ -66,6 +67,7 @@ record Grants(Edit edit, AclChange change) {
     };
   }
 
+  /** Applies the statement to the access lists of one object and of its columns. */
   private void apply(Guarded object) {
     Actor actor = edit.authority().current();
     if (!actor.owns(object)
@@ -99,7 +101,10 @@ record Grants(Edit edit, AclChange change) {
     Owners.put(edit, object, next);
   }
 
-  /** A revocation on a table also concerns all its columns. */
+  /**
+   * Returns the numbers of the columns whose lists change. A revocation on a table also concerns
+   * all its columns.
+   */
   private Collection<Integer> columnsOf(Guarded object, Granted granted) {
     if (granted.columns().isEmpty()) {
       return change.isGrant() ? List.of() : object.protection().columns().keySet();
@@ -117,6 +122,10 @@ record Grants(Edit edit, AclChange change) {
     return Lists.transform(granted.columns(), name -> Columns.get(table, name).number());
   }
 
+  /**
+   * Returns {@code rooted}, the list without the privileges that no chain of grant options from the
+   * owner supports any more. Throws if any are lost without {@code CASCADE}.
+   */
   private Acl requireRooted(Acl acl, Acl rooted) {
     if (!rooted.equals(acl) && !change.isCascade()) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
@@ -126,7 +135,12 @@ record Grants(Edit edit, AclChange change) {
     return rooted;
   }
 
-  /** Changes the list of an object, or of one of its columns. */
+  /**
+   * Changes one privilege in the list of an object, or of one of its columns. If the role lacks the
+   * grant option, it only warns.
+   *
+   * @param ofColumn the list of that column, whose grant options count too; empty for the object
+   */
   private Acl changed(Guarded object, Acl acl, Acl ofColumn, Privilege privilege) {
     Optional<String> grantor = edit.authority().current().grantorOf(object, ofColumn, privilege);
     if (grantor.isEmpty()) {
@@ -139,6 +153,7 @@ record Grants(Edit edit, AclChange change) {
     return grantor.map(role -> changed(acl, role, privilege)).orElse(acl);
   }
 
+  /** Returns the privileges that the statement names. If it names none, it means {@code ALL}. */
   private List<Granted> privileges(Securable kind) {
     List<Granted> named = new ArrayList<>(change.privileges());
     if (kind == Securable.TABLE
@@ -181,7 +196,8 @@ record Grants(Edit edit, AclChange change) {
   }
 
   /**
-   * The defaults of a database replace the initial privileges, and those of a schema add to them.
+   * Runs {@code ALTER DEFAULT PRIVILEGES}. The defaults of a database replace the initial
+   * privileges, and those of a schema add to them.
    */
   void run(ChangeDefaults statement) {
     Authority authority = edit.authority();

@@ -20,6 +20,10 @@ import java.util.TreeSet;
 /**
  * Chooses the homes of a table with a {@link Locality}.
  *
+ * <p>A home is a name under which rows are stored, usually that of a region. A restore into other
+ * regions keeps the names and <b>maps</b> them: the rows under {@code eu} may then live in the
+ * region {@code eu2}.
+ *
  * @param homes ascending
  * @param mapped the region of each name, if a restore has given names to other regions; else empty
  */
@@ -34,15 +38,21 @@ record HomeNames(List<String> homes, Map<String, Region> mapped) {
             : Map.of());
   }
 
-  /** The next homes of a global table: one for each region. The placement is by region column. */
+  /**
+   * Returns the next homes of a global table: one for each region.
+   *
+   * @param placement the table's next placement, whose rule must be by region column
+   */
   static HomeNames global(Store store, Table table, Placement placement) {
     SortedSet<Region> regions = store.possibleHomes(Layouts.placed(table.spec(), placement));
     return new HomeNames(regions.stream().map(Region::name).toList(), Map.of());
   }
 
   /**
-   * The next homes of a table with homes by row: one for each region, and all former names that its
-   * rows, or those of its parents, can have. The placement is by region column.
+   * Returns the next homes of a table with homes by row: one for each region, and all former names
+   * that its rows, or those of its parents, can have.
+   *
+   * @param placement the table's next placement, whose rule must be by region column
    */
   static HomeNames byRow(Store store, Table table, Placement placement, List<HomeNames> parents) {
     List<HomeNames> models = new ArrayList<>(parents);
@@ -59,7 +69,7 @@ record HomeNames(List<String> homes, Map<String, Region> mapped) {
     if (!isMapped) {
       return new HomeNames(List.copyOf(regions.keySet()), Map.of());
     }
-    // A region that has taken over a name needs no second home.
+    // Keep the existing names, and add a home only for each region that serves none of them.
     Set<String> homes = new TreeSet<>();
     models.forEach(model -> model.homes.stream().filter(regions::containsKey).forEach(homes::add));
     Sets.difference(present, new TreeSet<>(homes.stream().map(regions::get).toList()))

@@ -38,7 +38,8 @@ final class Identities {
   static void add(Edit edit, Table before, Alteration.AddIdentity add) {
     Table table = edit.adopt(before);
     SqlColumn column = Columns.get(table, add.column());
-    // An earlier SET NOT NULL may still have to check the rows. This action then runs again.
+    // An earlier SET NOT NULL of the statement may still have to check the rows. This attempt is
+    // then discarded, and the action runs again afterwards.
     if (!column.isNotNull() && !edit.hasWork()) {
       throw error(table, column, "must be declared NOT NULL before identity can be added");
     } else if (column.defaultText().isPresent()) {

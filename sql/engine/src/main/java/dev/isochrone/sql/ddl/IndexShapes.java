@@ -33,7 +33,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Binds and checks the keys, included columns and predicates of indexes. */
+/**
+ * Binds and checks the <b>shape</b> of an index: its keys, included columns, predicate and method.
+ * A key is <b>plain</b> if it is a column and no expression.
+ */
 final class IndexShapes {
   private IndexShapes() {}
 
@@ -49,7 +52,7 @@ final class IndexShapes {
     return allowed(edit, shape);
   }
 
-  /** Returns the shape if all nodes can read it. */
+  /** Returns the shape, or throws if it needs a format that not all nodes can read yet. */
   static IndexShape allowed(Edit edit, IndexShape shape) {
     if (!edit.store().isOn(FormatFeature.INDEX_SHAPES)
         && !shape.equals(IndexShape.of(shape.plainKeys()))) {
@@ -137,7 +140,8 @@ final class IndexShapes {
     RowExpression bound =
         StoredTexts.bind(
             edit, table, table.fields(), key.expr(), Types.UNKNOWN, "index expressions");
-    // A column that sorts by code points stays a plain key, which foreign keys can refer to.
+    // COLLATE "C" changes nothing for a column that sorts by code points anyway. That column stays
+    // a plain key, which foreign keys can refer to.
     boolean isNeedlessC =
         key.expr() instanceof Expr.Collate collate
             && collate.operand() instanceof Expr.Name
@@ -153,7 +157,8 @@ final class IndexShapes {
             ? Optional.empty()
             : Optional.of(textOf(bound, "expression"));
     checkKey(edit, method, bound.type(), key.operatorClass());
-    // ALTER ATTRIBUTE can change a type that only functions use.
+    // ALTER ATTRIBUTE can change a composite type that only functions use, and the index's entries
+    // would not follow.
     if (bound.type().contains(Type::isComposite)
         && Scalars.parts(bound.scalar())
             .anyMatch(
@@ -163,7 +168,8 @@ final class IndexShapes {
     return new IndexShape.Term(
         expression.isPresent() ? 0 : table.columns().get(bound.columns().first()).number(),
         expression,
-        // GiST has no default for addresses, unless btree_gist gives it another one.
+        // An operator class is stored only if it has an effect and is not the default. inet_ops is
+        // kept for GiST, which has no default for addresses unless btree_gist gives it another one.
         key.operatorClass()
             .filter(name ->
                 !OperatorClasses.withoutEffect(method, bound.type()).equals(Optional.of(name)))

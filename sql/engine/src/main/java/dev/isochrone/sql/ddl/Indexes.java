@@ -33,7 +33,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Adds indexes, primary keys and unique constraints. */
+/**
+ * Adds indexes, primary keys and unique constraints.
+ *
+ * <p>A primary key is usually the <b>stored key</b> of its table's rows. Any other index keeps its
+ * entries in a hidden table, except in a multi-master table, where each replica indexes its own
+ * copy.
+ */
 final class Indexes {
   private static final int COLUMNS_MAX = 32;
 
@@ -48,7 +54,7 @@ final class Indexes {
         create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN);
   }
 
-  /** The same with this table, name and kind in place of the statement's. */
+  /** Runs {@code CREATE INDEX} with this table, name and kind in place of the statement's. */
   static void create(
       Edit edit,
       Table table,
@@ -209,7 +215,10 @@ final class Indexes {
     checkComposites(edit, type);
   }
 
-  /** The row type of a table can change, and its keys would not follow. */
+  /**
+   * Checks composite types in a key. The row type of a table or view is refused, because it can
+   * change, and the stored keys would not follow.
+   */
   static void checkComposites(Edit edit, Type type) {
     if (type.contains(
         part -> part.isComposite() && edit.schema().relation(part.oid()).isPresent())) {
@@ -220,7 +229,10 @@ final class Indexes {
     }
   }
 
-  /** Encryption covers keys only in runs. */
+  /**
+   * Refuses to put values into the keys of an encrypted cluster while keys are stored unencrypted,
+   * unless the user accepts that. Encryption covers keys only in the format of runs.
+   */
   static void checkPlainKeys(Edit edit, boolean hasOption, String what) {
     if (edit.store().isEncrypted()
         && !edit.store().isOn(FormatFeature.RUNS)
@@ -256,8 +268,9 @@ final class Indexes {
   }
 
   /**
-   * Adds or renews an index of a multi-master table. It is valid at once, because replicas scan
-   * until they have filled it.
+   * Adds or renews an index of a multi-master table, which each replica builds for its own copy.
+   * The index is valid at once, because replicas scan until they have filled it. It has no hidden
+   * table; a new random number takes the place of that table's id.
    */
   static void putPerCopy(Edit edit, Table table, Part.Indexed part) {
     if (part.shape().method().isInverted()) {
@@ -302,8 +315,9 @@ final class Indexes {
   }
 
   /**
-   * Entries share the home of their row with a locality, or if their values decide it. Otherwise
-   * all are in one region of their residency domain.
+   * Returns the placement of an index's entries. They share the homes of their rows if the table
+   * has a locality, or if the indexed columns decide the home. Otherwise all entries of a residency
+   * domain are in one of its regions.
    */
   static Placement placement(Edit edit, Table table, Part.Indexed index) {
     Placement rows = table.spec().placement();

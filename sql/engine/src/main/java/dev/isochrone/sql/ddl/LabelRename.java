@@ -78,6 +78,10 @@ record LabelRename(SqlObject type, String label, String newLabel) {
         edit, users.stream().flatMap(user -> graph.queryOf(user).stream()).toList());
   }
 
+  /**
+   * Replaces the label in the constants of a stored expression, such as {@code 'sad'::mood}. It
+   * refuses a constant array or row that may contain the label.
+   */
   private String respell(String text) {
     if (CONTAINER
         .matcher(text)

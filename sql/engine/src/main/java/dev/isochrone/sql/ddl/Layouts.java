@@ -26,7 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 
-/** Decides the keys, declared columns and placement of stored tables. */
+/**
+ * Decides how a table of SQL is stored: the key, declared fields and placement of its {@link
+ * TableSpec}.
+ *
+ * <p>The <b>stored key</b> is the primary key where that is possible. With a locality, the home
+ * precedes it. Otherwise rows are stored under a hidden random UUID, and an index enforces the
+ * primary key, if there is one.
+ */
 final class Layouts {
   static final String HIDDEN_KEY = "sql_row_id";
   private static final List<KeyColumn> SINGLE_KEY = List.of(new KeyColumn("id", KeyType.INT64));
@@ -51,7 +58,10 @@ final class Layouts {
     return copy(spec, home.isEmpty() ? SINGLE_KEY : home, 1, List.of(), placement);
   }
 
-  /** One region of a table, for data that belongs to all its rows. */
+  /**
+   * Returns a placement in one region of a table, for data that belongs to all its rows, such as a
+   * sequence. That region is {@code here} if the table's rule allows it.
+   */
   static Placement anchor(Placement table, Region here) {
     SortedSet<Region> homes = table.rule().homes();
     return heldLike(table, pinned(homes.isEmpty() || homes.contains(here) ? here : homes.first()));
@@ -80,6 +90,11 @@ final class Layouts {
     return canBeKey(table.definition(), table.spec().placement(), numbers);
   }
 
+  /**
+   * Whether these columns can be the stored key. Each needs a type that keys can have. Without a
+   * locality they must include the home columns. With one they must not, because the home is put
+   * before them.
+   */
   static boolean canBeKey(TableDefinition table, Placement placement, List<Integer> numbers) {
     List<SqlColumn> columns =
         numbers.stream().map(number -> table.column(number).orElseThrow()).toList();
@@ -92,7 +107,10 @@ final class Layouts {
             : (hasHome && numbers.size() <= TableSpec.KEY_COLUMNS_MAX));
   }
 
-  /** A table as it would be if this placement's only column were its key. */
+  /**
+   * Returns a stand-in for the table with this placement, for asking the store about its possible
+   * homes. Its key is just the placement's column.
+   */
   static TableSpec placed(TableSpec spec, Placement placement) {
     return copy(spec, placement.rule().columns(), 1, List.of(), placement);
   }
@@ -120,9 +138,11 @@ final class Layouts {
   }
 
   /**
-   * Lays out a new table, or the successor of one whose rows are rewritten.
+   * Lays out a new table, or the replacement of a table whose rows are rewritten, and puts it into
+   * the edit.
    *
-   * @param partitionKeyColumns 0 for the first column of the key, and up to that of the home
+   * @param partitionKeyColumns how many leading columns of the key are its partition key. 0 means
+   * the first column, or all up to the home column if that comes later
    */
   static void apply(
       Edit edit,
@@ -131,6 +151,8 @@ final class Layouts {
       Placement placement,
       int partitionKeyColumns) {
     Map<Integer, SqlColumn> columns = new LinkedHashMap<>();
+    // Each row of the new layout is written with all its fields, so no value is needed for rows
+    // that lack one. Only counters and sets keep theirs.
     definition
         .columns()
         .forEach(column ->
@@ -156,6 +178,7 @@ final class Layouts {
       partition = key.size();
     } else if (definition.locality().isPresent()) {
       key.addAll(0, placement.rule().columns());
+      // The partition key is the home and the first column of the primary key.
       partition = 2;
     } else if (partitionKeyColumns == 0) {
       partition =
@@ -192,7 +215,10 @@ final class Layouts {
                     .withHint("Drop the primary key, change the type, and add the key again.")));
   }
 
-  /** A list or map that was declared outside SQL stays one. */
+  /**
+   * Declares a column in the new layout. With an unchanged type it keeps its old declaration, so a
+   * list or map that was declared outside SQL stays one.
+   */
   private static Column redeclare(Table table, SqlColumn column) {
     boolean isSameType =
         table.column(column.name()).filter(old -> old.type().equals(column.type())).isPresent();

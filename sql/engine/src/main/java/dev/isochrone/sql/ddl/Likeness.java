@@ -141,6 +141,8 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
     var create =
         (Definition.CreateIndex) Parser.parse(Catalog.definitionOf(edit.context(), index)).get(0);
     Indexes.create(edit, target, Optional.empty(), create, index.kind());
+    // The target is as it was before the index was added, so its free number is that of the new
+    // index.
     copyComment(target, -index.definition().number(), -target.definition().freePartNumber());
   }
 

@@ -17,9 +17,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** {@code ALTER DATABASE ... LOCALE}. It changes only cases, so no stored order changes. */
+/**
+ * {@code ALTER DATABASE ... LOCALE}. It switches only between locales that sort bytewise and differ
+ * in their rules for upper and lower case, so no stored order changes. It refuses if stored rows
+ * may depend on those rules, as with an index on {@code lower(name)}.
+ */
 final class LocaleChange {
-  /** Finds at least the functions and operators that depend on cases. */
+  /**
+   * Matches at least the functions and operators that depend on the rules for upper and lower case.
+   */
   private static final Pattern CASES =
       Pattern.compile(
           "(?i)\\b(lower|upper|initcap|substring|regexp_\\w+|ilike|similar)\\b|~\\*|(?<!~)~(?!~)");

@@ -22,14 +22,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Sets or removes the {@link Locality} of a table. */
+/**
+ * Sets or removes the {@link Locality} of a table, as in {@code ALTER TABLE orders SET (home_of =
+ * 'customer_id')}.
+ *
+ * <p>The homes of rows are the values of one column: a visible one that {@code home_column} names,
+ * or else the hidden {@code sql_home}. The home is a part of the stored key, so each change
+ * rewrites the table. To <b>spread</b> a table gives it a locality, and to <b>pin</b> it takes the
+ * locality away.
+ */
 record Localities(TableOptions options) {
   /** The options that change nothing but the homes of rows. */
   static final Set<String> OPTIONS =
       Set.of("locality", "home", "home_of", "home_column", "arbiter", "random_ids");
 
   /**
-   * Whether {@code ALTER} needs this class. Only a locality can keep a home outside the stored key.
+   * Whether {@code ALTER} needs this class: the options set a locality, change the homes of a table
+   * that has one, or name a home column outside the primary key. Only a locality can have such a
+   * home column.
    */
   boolean concerns(Table table) {
     return options.hasLocality()
@@ -43,7 +53,10 @@ record Localities(TableOptions options) {
             .isPresent();
   }
 
-  /** A rewrite keeps the columns, so the hidden one comes before it, and goes afterwards. */
+  /**
+   * Returns the steps of the change. A rewrite can't add or drop columns, so the hidden home column
+   * is added in a step before it, or dropped in a step afterwards.
+   */
   List<Consumer<Edit>> steps(Edit view, Table table) {
     check(view, table);
     Optional<SqlColumn> hidden = table.columns().stream().filter(table::isHidden).findAny();
@@ -109,6 +122,10 @@ record Localities(TableOptions options) {
             .findAny();
   }
 
+  /**
+   * Returns the table's anchor, the home that arbitrates its unique values other than ids. For a
+   * table without a locality, it is a region of the present placement.
+   */
   private static String anchorOf(Edit edit, Table table) {
     return table
         .locality()
@@ -121,7 +138,10 @@ record Localities(TableOptions options) {
                 .name());
   }
 
-  /** The existing rows stay in the table's region. */
+  /**
+   * Adds the hidden home column. The existing rows show the table's anchor in it, so those of a
+   * table with one home stay in their region.
+   */
   private static void addHidden(Edit edit, Table table) {
     SqlColumn column = Columns.addPlain(edit, table, Locality.HIDDEN_COLUMN, Types.TEXT);
     edit.change(
@@ -180,7 +200,8 @@ record Localities(TableOptions options) {
         0);
     if (locality.isInherited()) {
       Table parent = parentOf(edit, edit.current(table));
-      // A writer of the parents that does not know of these children would move without them.
+      // A writer of the parents that does not know of these children would move a parent without
+      // them. The new revision stops such writers.
       edit.change(parent, TableDefinition::revised);
     }
   }
@@ -192,6 +213,7 @@ record Localities(TableOptions options) {
         .toList();
   }
 
+  /** Whether no row needs another home under the next locality. */
   private static boolean keepsHomes(Locality old, Locality next) {
     return old.isGlobal() == next.isGlobal()
         && old.column() == next.column()
@@ -210,7 +232,10 @@ record Localities(TableOptions options) {
                 .withHint("Give the parent table locality = 'by-row', or home_of, first."));
   }
 
-  /** A rewrite gives rows other homes without taking their children along. */
+  /**
+   * Refuses a table from which others take their homes. A rewrite gives rows other homes without
+   * taking their children along.
+   */
   private static void checkNoChildren(Edit edit, Table table) {
     for (Reference reference : edit.schema().referencesTo(table)) {
       Table child = reference.child();
@@ -222,7 +247,11 @@ record Localities(TableOptions options) {
     }
   }
 
-  /** Creates or drops the hidden table of the primary key, as the next layout of a table needs. */
+  /**
+   * Creates or drops the hidden table of the primary key's entries, as the next layout of a table
+   * needs. The key needs entries if it can't be the stored key, or if it needs claims to stay
+   * unique across homes.
+   */
   static TableDefinition fitKey(Edit edit, Table table, TableDefinition next, Placement placement) {
     Optional<Part.Indexed> key = next.primaryKey();
     Optional<Part.Indexed> stored =

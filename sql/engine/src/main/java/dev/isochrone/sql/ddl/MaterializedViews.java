@@ -33,7 +33,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Creates and refreshes materialized views. Their rows belong to the session's transaction. */
+/**
+ * Creates and refreshes materialized views. Their rows belong to the session's transaction.
+ *
+ * <p>A materialized view is two stored tables: an ordinary one with its rows, and a hidden one
+ * whose definition has the query.
+ */
 public final class MaterializedViews {
   private static final String TAG = "CREATE MATERIALIZED VIEW";
 
@@ -119,7 +124,8 @@ public final class MaterializedViews {
     if (!store.canRead(source)
         || (!query.source().object().protection().columns().isEmpty()
             && !edit.authority().current().seesAllRows(query.source()))) {
-      // The nodes maintain the view with their own rights.
+      // The nodes maintain the view with their own rights, so its creator must be able to read all
+      // that they read.
       store.recordDenial(source);
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
           "a continuous view needs the right to read all rows of \"%s\"", query.source().name());
@@ -141,7 +147,11 @@ public final class MaterializedViews {
     }
   }
 
-  /** Links the materialized views that read a relation, also through views, to their sources. */
+  /**
+   * Updates the links in the directory from materialized views to their sources. It covers the
+   * views that read this relation, also through other views. Storing a definition unchanged
+   * computes its links anew.
+   */
   static void relink(Edit edit, Relation relation) {
     Dependencies graph = edit.schema().dependencies();
     for (int oid :
@@ -176,7 +186,10 @@ public final class MaterializedViews {
     }
   }
 
-  /** Takes all rows of a view until its next refresh. It runs nothing of the view's query. */
+  /**
+   * Removes all rows of a view, and marks it as not populated until its next refresh. It runs
+   * nothing of the view's query.
+   */
   public static void empty(Library library, Context context, Table view) {
     context.transaction().closeTable(view);
     context.transaction().truncate(Set.of(view));
@@ -186,8 +199,9 @@ public final class MaterializedViews {
   }
 
   /**
-   * Locks a view and its sources, which may have been replaced during a wait. The view's mode
-   * excludes DDL and other refreshes, so a large refresh can go on to {@code EXCLUSIVE}.
+   * Locks a view and its sources. They may have been replaced during a wait, so it repeats until a
+   * pass takes no new lock. The view's lock excludes DDL and other refreshes, so a large refresh
+   * can go on to {@code EXCLUSIVE}.
    */
   private static void lock(Editor editor, QualifiedName name) {
     SessionLocks locks = editor.context().locks();

@@ -56,7 +56,12 @@ final class MultiMasterTables {
     }
   }
 
-  /** Takes the table as it was with homes. Its replicas keep its indexes from here on. */
+  /**
+   * Adapts a table that has just become multi-master. Its indexes lose their hidden tables, because
+   * its replicas keep them from here on.
+   *
+   * @param before the table as it was with homes
+   */
   static void onConverted(Edit edit, Table before) {
     List<Reference> children = edit.schema().referencesTo(edit.current(before));
     if (!children.isEmpty()) {
@@ -98,6 +103,10 @@ final class MultiMasterTables {
     return refused(name, "One region could delete a parent while another adds a child to it.");
   }
 
+  /**
+   * Refuses a check in a table that merges its columns one by one, unless the check reads at most
+   * one plain column besides the key.
+   */
   private static void checkMergeable(TableSpec spec, TableDefinition table, Part check) {
     List<String> fields =
         check.columns().stream()

@@ -56,7 +56,11 @@ final class NewTables {
     }
   }
 
-  /** A new table gets its locality and survival like an old one, once it has its keys. */
+  /**
+   * Applies the options that need the finished table with its keys: the locality, {@code
+   * past_readers} and {@code survive}. The new table gets them as {@code ALTER TABLE} would give
+   * them.
+   */
   private static void setLaterOptions(Editor editor, QualifiedName name, List<Option> written) {
     TableOptions options = TableOptions.ofTable(written, editor.context());
     if (options.hasLocality() || options.has("policy")) {
@@ -95,6 +99,8 @@ final class NewTables {
             .map(each -> new Type.Field(each.name(), edit.resolver().type(each.type())))
             .collect(Collectors.toCollection(ArrayList::new));
     List<Likeness> likes = create.likes().stream().map(like -> Likeness.of(edit, like)).toList();
+    // Each LIKE inserts its columns at its position. The last goes first, so that the earlier
+    // positions stay right.
     Lists.reverse(likes).forEach(like -> like.addFields(fields));
     List<Constraint.Key> keys = keys(create, likes);
     Optional<Constraint.Key> primary = keys.stream().filter(Constraint.Key::isPrimary).findFirst();
@@ -135,7 +141,10 @@ final class NewTables {
     }
   }
 
-  /** The primary key and then the unique constraints. Of equal ones PostgreSQL keeps the first. */
+  /**
+   * Returns the primary key and then the unique constraints. Of equal constraints only the first is
+   * kept, as in PostgreSQL.
+   */
   private static List<Constraint.Key> keys(Definition.CreateTable create, List<Likeness> likes) {
     List<Constraint.Key> all =
         Stream.concat(create.constraints().stream(), likes.stream().flatMap(Likeness::keys))
@@ -163,7 +172,10 @@ final class NewTables {
     return List.copyOf(distinct.values());
   }
 
-  /** Creates a table with plain columns and a hidden key. */
+  /**
+   * Creates a table with plain columns and a hidden key. The caller adds defaults, keys and
+   * constraints.
+   */
   static Table begin(
       Edit edit, String schema, String name, List<Type.Field> fields, TableOptions options) {
     if (options.hasLocality()) {

@@ -50,20 +50,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the localities of tables while others write them. The statement is its own transaction.
+ * Changes the localities of tables while others write them. The statement must be its own
+ * transaction. Each rewritten table gets a hidden <b>replacement</b>, which the commit swaps in.
  *
  * <ol>
- *   <li>It edits the definitions, and locks the tables only against other DDL.
- *   <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
- *       these tables wait, and a failover ends the statement.
- *   <li>It copies the rows as of one moment, and uploads them.
- *   <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It
- *       removes their copies, and only then copies them as of that moment. So the replacements
- *       always equal one snapshot, and two rows can swap a unique value.
- *   <li>When a round is small, it locks and closes the tables, and runs a last one.
+ * <li>It edits the definitions, and locks the tables only against other DDL.
+ * <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
+ * these tables wait, and a failover ends the statement.
+ * <li>It copies the rows as of one moment, and uploads them.
+ * <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It removes
+ * all their copies, and only then copies them as of that moment. So after each round the
+ * replacements equal one snapshot, and two rows can swap a unique value.
+ * <li>When a round has few rows, it locks and closes the tables, and runs a last round.
  * </ol>
  *
- * <p>A fence follows each upload, so a late block can't overwrite one of a later round.
+ * <p>A fence follows each upload, so a block of rows that arrives late can't overwrite those of a
+ * later round.
  */
 final class OnlineRewrites {
   private static final int ROUNDS_MAX = 20;
@@ -72,6 +74,7 @@ final class OnlineRewrites {
   private final Editor editor;
   private final Context context;
   private final Workspace workspace;
+  /** The schema before the statement. */
   private final Schema stored;
   private final List<RowRewriter> rewriters = new ArrayList<>();
   private final Map<Integer, TableSpec> reserved = new LinkedHashMap<>();
@@ -87,7 +90,10 @@ final class OnlineRewrites {
     this.stored = workspace.schema();
   }
 
-  /** Runs the edits of a table's locality, online if that is possible and pays. */
+  /**
+   * Runs the edits that change a table's locality: online if that is possible and the tables are
+   * large, and else with the tables closed.
+   */
   static void run(Editor editor, Table table, Consumer<Editor> edits) {
     OnlineRewrites rewrites = new OnlineRewrites(editor);
     if (rewrites.suits(table)) {
@@ -99,11 +105,19 @@ final class OnlineRewrites {
     }
   }
 
-  /** Copying fewer rows takes no longer than the last round. The simulator replaces this method. */
+  /**
+   * The fewest rows for which an online rewrite pays. Copying fewer takes no longer than the last
+   * round. It is a method so that the simulator can replace it.
+   */
   private static int rowsMin() {
     return 10_000;
   }
 
+  /**
+   * Whether the statement can run online, and should. It must be alone in a transaction at {@code
+   * READ COMMITTED} that has written nothing. The changes of the table, of its parents and of all
+   * tables that take their homes from it must be readable here.
+   */
   private boolean suits(Table table) {
     StoreTransaction.Options options = context.transaction().stored().options();
     if (!context.store().isOn(FormatFeature.STORED_LOCKS)
@@ -126,6 +140,7 @@ final class OnlineRewrites {
         && family.stream().mapToLong(each -> KnownParents.rowsOf(context, each)).sum() >= rowsMin();
   }
 
+  /** Whether this node can read a table's changes and past rows, and lock it. */
   private boolean canFollow(Table table) {
     TableSpec spec = table.spec();
     return workspace.isLockable(spec)
@@ -141,6 +156,7 @@ final class OnlineRewrites {
     reserved.putIfAbsent(table.id(), table);
   }
 
+  /** Takes over the rewrite that an edit has planned. Its rows are copied after all edits. */
   void add(Edit edit) {
     RowRewriter rewriter =
         new RowRewriter(edit.rewrite().orElseThrow(), edit, context.transaction());
@@ -173,7 +189,8 @@ final class OnlineRewrites {
   }
 
   /**
-   * Parents must not move after the last round. Closing the sequences with them saves their fences.
+   * Returns the further tables to close for the last round. Parents that give homes must not move
+   * after that round. The sequences are closed with them, which saves a fence for each.
    */
   private List<TableSpec> parentsAndSequences() {
     List<TableSpec> tables = new ArrayList<>();
@@ -187,7 +204,10 @@ final class OnlineRewrites {
     return tables;
   }
 
-  /** Runs a round, and returns the number of changed rows. */
+  /**
+   * Runs a round, which brings the replacements from {@code copiedAt} to this moment. Returns the
+   * number of changed rows.
+   */
   @CanIgnoreReturnValue
   private long catchUp(HlcTimestamp moment) {
     long count = 0;
@@ -225,6 +245,7 @@ final class OnlineRewrites {
             ? key -> HomeKeys.withHome(key, reader.homesOf(table).all().get(0))
             : key -> key;
     PrivateRows keys = workspace.newRows();
+    // The private rows serve as a set of keys that can spill to disk.
     Consumer<Key> note = key -> keys.write(List.of(Write.delete(asCopied.apply(key))));
     forEachChange(table, moment, change -> note.accept(change.key()));
     for (Reference key : rewriter.placingKey().map(this::storedKey).stream().toList()) {
@@ -246,8 +267,9 @@ final class OnlineRewrites {
   }
 
   /**
-   * The former versions of the parents that may have moved: their values have left one stored row,
-   * and appeared in another. The children of other deleted parents have changed themselves.
+   * Returns the former versions of the parents that may have moved to another home: their
+   * referenced values have left one stored row, and appeared in another. Other deleted parents
+   * don't matter, because their children have changed themselves.
    */
   private Iterator<@Nullable Object[]> findMoved(Reference key, HlcTimestamp moment) {
     ReferenceReader references = new ReferenceReader(key);
@@ -292,7 +314,10 @@ final class OnlineRewrites {
             });
   }
 
-  /** It holds nothing at any server, so it needs no end. */
+  /**
+   * Returns a transaction that reads as of a moment. It holds nothing at any server, so it needs no
+   * end.
+   */
   private SqlTransaction asOf(HlcTimestamp moment) {
     var options = StoreTransaction.Options.ofOwn(ReadLevel.asOf(moment), WriteConcern.HOME);
     return SqlTransaction.bounded(

@@ -29,7 +29,18 @@ import dev.isochrone.sql.syntax.Securable;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives objects their owners. */
+/**
+ * Gives objects their owners, and runs {@code OWNER TO}, {@code REASSIGN OWNED} and {@code DROP
+ * OWNED}.
+ *
+ * <p>An object's {@link Protection}, its owner and privileges, is stored in the definition of its
+ * <b>holder</b>. That is the object itself, but a schema or database may have no stored object
+ * until one is needed.
+ *
+ * <p>An owner is real, with the flag {@code OWNED}, if a privilege of SQL has let it create the
+ * object. If it has used a grant of the cluster instead, it is <b>nominal</b>: the catalog names
+ * it, but it gains no rights.
+ */
 final class Owners {
   private Owners() {}
 
@@ -38,6 +49,8 @@ final class Owners {
     Schema before = edit.draft().basis();
     Securable kind = Guarded.kindOf(body);
     Optional<Guarded> schema = Guarded.schemaOf(before, spec.name());
+    // An object that only stands for an existing schema or the default database, or records a drop,
+    // does not make its creator an owner.
     boolean isHolder =
         (kind == Securable.SCHEMA && schema.isPresent())
             || (body instanceof ObjectDefinition.DatabaseState state
@@ -60,6 +73,8 @@ final class Owners {
                 .map(SqlObject::protection)
             : Optional.empty();
     String owner = ofTable.map(Protection::owner).orElse(actor.name());
+    // The sequence of a column follows its table. A superuser is a real owner only if CREATE ROLE
+    // has made it.
     boolean isOwned =
         ofTable
             .map(table -> table.has(Flag.OWNED))
@@ -93,7 +108,10 @@ final class Owners {
     edit.put(holder.spec(), holder.definition().with(protection));
   }
 
-  /** Creates it if it is missing. */
+  /**
+   * Returns the stored object that holds an object's protection. For a schema or database that has
+   * none, it creates one.
+   */
   static SqlObject holderOf(Edit edit, Guarded object) {
     return object
         .holder()
@@ -107,8 +125,8 @@ final class Owners {
   }
 
   /**
-   * Runs {@code OWNER TO}. Earlier releases accepted any name, so it only warns until the cluster
-   * has a role of SQL.
+   * Runs {@code OWNER TO}. The sequences of a table's columns follow the table. Until the cluster
+   * has a role of SQL, an impossible change only warns, because earlier releases accepted any name.
    */
   static void set(Edit edit, Guarded object, RoleSpec role) {
     Authority authority = edit.authority();
@@ -162,6 +180,7 @@ final class Owners {
     }
   }
 
+  /** Runs {@code REASSIGN OWNED} if the statement has a successor, and else {@code DROP OWNED}. */
   static void disown(Edit edit, Disown statement) {
     for (String role : Lists.transform(statement.roles(), edit.authority()::resolve)) {
       requireMember(edit, role);
@@ -184,7 +203,10 @@ final class Owners {
     }
   }
 
-  /** Those of the session's database, and the databases themselves. */
+  /**
+   * Returns the objects that name a role, among those of the session's database and the databases
+   * themselves.
+   */
   private static List<SqlObject> reachable(Edit edit, String role) {
     Schema schema = edit.schema();
     return schema.objectsNaming(role).stream()
@@ -199,6 +221,7 @@ final class Owners {
     return object.definition().body() instanceof ObjectDefinition.DatabaseState;
   }
 
+  /** Removes a role from an object's privileges and policies. */
   private static void forget(Edit edit, SqlObject object, String role) {
     put(edit, Guarded.of(object), object.protection().without(role));
     for (Part.Policy policy : object.definition().policies()) {

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives one partition the indexes, constraints and row triggers of its parent: its {@link
- * Counterparts}.
+ * Gives one partition the indexes, constraints and row triggers of its parent. The partition's
+ * version of such a part is its counterpart. No link is stored: {@link Counterparts} matches the
+ * parts that say the same.
  */
 record PartitionParts(Editor editor, Table parent, Table partition) {
   /** Repeats in all partitions what a statement has done to the parts of their parent. */
@@ -35,6 +36,13 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
     }
   }
 
+  /**
+   * Makes the partition follow a change of its parent. It removes the counterparts of parts that
+   * are gone, adds those of new parts, and updates the rest.
+   *
+   * @param before the parent before the statement
+   * @param had the counterparts before the statement, by the numbers of the parent's parts
+   */
   private void follow(Table before, Map<Integer, Part> had) {
     Map<Integer, Part> has = Counterparts.of(parent, partition);
     for (Part old : had.values()) {
@@ -48,7 +56,8 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
       Part was = before.definition().part(part.number()).orElse(null);
       Part own = has.get(part.number());
       if (own == null) {
-        // An index that was created with ONLY waits for the user.
+        // An unchanged part that had no counterpart is an index that was created with ONLY. The
+        // user adds that one.
         if (had.containsKey(part.number()) || !part.equals(was)) {
           add(part);
         }

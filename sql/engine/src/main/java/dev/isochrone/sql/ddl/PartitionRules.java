@@ -38,7 +38,8 @@ final class PartitionRules {
               .orElse(Map.of());
       Map<Integer, Part> has = Counterparts.of(parent, partition);
       for (Part part : Counterparts.sharedBy(parent)) {
-        // A dump creates the index of the parent first, with ONLY.
+        // An index may lack a counterpart that it never had: a dump creates the index of the parent
+        // first, with ONLY.
         boolean mayFollow = part instanceof Part.Indexed && !had.containsKey(part.number());
         if (!has.containsKey(part.number()) && !mayFollow) {
           boolean isDependency =

@@ -143,8 +143,9 @@ final class PartitionedTables {
   }
 
   /**
-   * Orders the DDL of a table and its partitions. It stops no reader or writer. A further index of
-   * a partition breaks no rule.
+   * Locks the partitioned table, so that DDL on it and on its partitions runs one statement at a
+   * time. The lock stops no reader or writer. {@code CREATE INDEX} on a partition needs no such
+   * lock, because a further index breaks no rule.
    */
   private static void lockParent(Editor editor, Table table, Definition statement) {
     Optional<Table> parent =

@@ -31,8 +31,10 @@ import java.util.stream.Stream;
  * The stored rows of a table at a moment, without the erased ones. It holds nothing at any server,
  * so reading may take long.
  *
- * @param source the stored table that had the rows: the present one, or a predecessor that a load
- *     has replaced
+ * <p>A load or rewrite replaces a stored table by a new one, and keeps the old one for a while.
+ * These stored tables are the <b>forms</b> of one table.
+ *
+ * @param source the form that had the rows at that moment: the present one, or a kept predecessor
  */
 record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
 
@@ -41,6 +43,7 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
   /** Throws unless the caller can read the rows, and their keys are still those of the table. */
   static PastRows of(Store store, Table table, HlcTimestamp moment) {
     TableSpec live = table.spec();
+    // The kept form that was in use at the moment: loaded by then, and dropped later.
     TableSpec source =
         store.keptTables().stream()
             .filter(kept -> areFormsOfOneTable(kept, live))
@@ -53,6 +56,7 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         || live.key().stream().anyMatch(key -> past.isRewritten(table, key.name()))) {
       throw past.rewritten(table, "the key");
     }
+    // This read fails now if the rows can't be read.
     var _ = past.begin().table(source).scan(RowScan.ALL, Guard.NONE).hasNext();
     return past;
   }
@@ -81,7 +85,10 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         || source.columns().stream().anyMatch(column -> column.name().equals(field));
   }
 
-  /** A restored copy may share the first id of its original, but no load has made it. */
+  /**
+   * Whether two stored tables are forms of one table. The same first id is not enough: a restored
+   * copy may share the first id of its original, but no load has made it.
+   */
   static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
     TableSpec newer = first.id() > second.id() ? first : second;
     return first.firstId() == second.firstId()
@@ -122,8 +129,9 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
   }
 
   /**
-   * Call it with the locks of the present rows, so that it sees every erasure that has ended. It
-   * refuses several large rows, so that {@link Backfill} divides the keys.
+   * Reads rows by their keys. Call it while holding the locks of the present rows, so that it sees
+   * every erasure that has ended. It refuses a batch with several large rows, which makes {@link
+   * Backfill} divide the keys.
    */
   List<Optional<Document>> get(List<Key> keys) {
     if (keys.isEmpty()) {
@@ -140,7 +148,10 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         .toList();
   }
 
-  /** An erasure hides the history of the present table, but only marks its predecessors. */
+  /**
+   * Throws if the source is a predecessor with erased rows. An erasure hides the history of the
+   * present table, but only marks its predecessors, whose reads would still return the rows.
+   */
   void checkNotErased() {
     if (store.keptTables().stream()
         .anyMatch(

@@ -105,6 +105,7 @@ final class Policies {
   }
 
   private static void define(Edit edit, Table table, Part.Policy old, DefinePolicy statement) {
+    // A policy for all commands takes both clauses, as one for UPDATE does.
     Privilege command = old.command().orElse(Privilege.UPDATE);
     if (command == Privilege.INSERT && statement.using().isPresent()) {
       throw SqlState.SYNTAX_ERROR.error("only WITH CHECK expression allowed for INSERT");
@@ -117,6 +118,7 @@ final class Policies {
     Optional<String> check =
         statement.check().map(source -> textOf(edit, table, source)).or(old::check);
     RowSecurity.Uses uses = usesOf(edit, edit.schema(), table, using, check);
+    // A policy that is stored as written also lists the relations that it reads.
     List<String> sources =
         Stream.concat(Stream.of(table), uses.relations().values().stream())
             .filter(any -> uses.isVerbatim())
@@ -143,7 +145,11 @@ final class Policies {
                     sources)));
   }
 
-  /** A text that means the same with any search path. */
+  /**
+   * Returns the text to store for a policy's expression, which means the same with any search path.
+   * That is usually the printed form of the bound expression. If that can't be printed, it is the
+   * text as written, with a schema inserted before each unqualified name of an object.
+   */
   private static String textOf(Edit edit, Table table, Definition.Source source) {
     if (!RowSecurity.usesOf(edit.library(), edit.context(), table, List.of(source.expr()))
         .isVerbatim()) {
@@ -159,6 +165,7 @@ final class Policies {
           }
         });
     for (Mention mention : Mention.in(source.text())) {
+      // For a name within a string, the schema goes after the opening quote.
       int at = mention.name().at() + (source.text().charAt(mention.name().at()) == '\'' ? 1 : 0);
       edit.schema()
           .dependencies()
@@ -196,7 +203,8 @@ final class Policies {
   }
 
   /**
-   * Adds the restrictive policies that a drop has taken with the objects of this undrop. Returns a
+   * Completes an undrop. {@code DROP ... CASCADE} of an object also removes the policies that use
+   * it. This adds the restrictive ones again whose objects the edit has brought back, and returns a
    * note on each.
    */
   static List<String> bringBack(Edit edit) {
@@ -238,7 +246,10 @@ final class Policies {
     return subject + " is back";
   }
 
-  /** Call it after each edit. */
+  /**
+   * Checks that an edit leaves row security intact, and passes its flag on to materialized views.
+   * Call it after each edit.
+   */
   static void follow(Edit edit) {
     Schema before = edit.draft().basis();
     for (SqlObject object : edit.draft().results()) {
@@ -254,6 +265,8 @@ final class Policies {
               !old.spec().name().equals(object.spec().name())
                   || !old.definition().columns().equals(object.definition().columns()))
           .isPresent()) {
+        // The object has another name or other columns, so check its policies and those that use
+        // it.
         Stream.concat(
                 Stream.of(object),
                 before.dependencies().on(object.oid()).stream().map(Dependency::dependent))
@@ -281,7 +294,11 @@ final class Policies {
     }
   }
 
-  /** A materialized view has rows of its sources, so a grant by its name must not show them. */
+  /**
+   * Sets the flag of row security on the materialized views that read a table with row security.
+   * Such a view has copies of hidden rows, and the flag keeps a grant of the cluster on the view
+   * from showing them.
+   */
   private static void markCopies(Edit edit, SqlObject object) {
     Dependencies graph = edit.schema().dependencies();
     if (!object.protection().has(Flag.ROW_SECURITY)

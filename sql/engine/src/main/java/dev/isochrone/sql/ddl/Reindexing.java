@@ -18,6 +18,8 @@ final class Reindexing {
 
   static void run(Editor editor, Definition.Reindex statement) {
     for (Index index : find(editor.view(), statement)) {
+      // The stored key has no entries, and the indexes of a copied definition belong to its
+      // original.
       if (!index.isKey() && !index.table().object().isCopy()) {
         rebuild(editor, index);
       }

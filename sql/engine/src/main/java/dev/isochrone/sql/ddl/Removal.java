@@ -37,12 +37,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Drops objects. It refuses if others depend on them, or with {@code CASCADE} drops those too. */
+/**
+ * Drops objects, columns and constraints. It refuses if others depend on them, or with {@code
+ * CASCADE} drops those too.
+ *
+ * <p>It follows the edges of {@link Dependencies}, and drops only as much of a dependent as needs
+ * the object. For example, dropping a type drops a table's column of that type, but not the table.
+ * A parameter {@code cause} describes the object that is depended on, for messages.
+ */
 final class Removal {
   private final Edit edit;
   private final boolean isCascade;
 
-  /** As it was before this removal. */
+  /** The dependencies as they were before this removal. */
   private final Dependencies graph;
 
   /** The OIDs of the objects that the statement names, or is dropping already. */
@@ -116,7 +123,10 @@ final class Removal {
         + SqlObject.textOf(relation.schema(), relation.name());
   }
 
-  /** Allows dropping something that the statement does not name. */
+  /**
+   * Reports that a dependent is dropped although the statement does not name it. Throws without
+   * {@code CASCADE}.
+   */
   private void cascade(String dependent, String cause) {
     if (!isCascade) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
@@ -149,6 +159,7 @@ final class Removal {
     }
   }
 
+  /** Drops an object, after all that depends on it. */
   private void dropObject(int oid, String cause) {
     doomed.add(oid);
     if (edit.schema().relation(oid).orElse(null) instanceof Table table) {
@@ -182,7 +193,8 @@ final class Removal {
     TableSpec dropped = object.spec();
     keepUnseenRows(dropped);
     edit.draft().drop(dropped);
-    // A materialized view stays linked to its former sources as long as they exist.
+    // The directory links a materialized view to its former sources as long as they exist. Storing
+    // its definition again removes the link to this object.
     for (TableSpec linked : new SqlTables(edit.schema().stored().all()).linkedTo(dropped.name())) {
       edit.schema()
           .table(linked.name())
@@ -192,8 +204,8 @@ final class Removal {
   }
 
   /**
-   * A table takes its partitions along, and keeps their list for an undrop. A partition alone
-   * leaves that list.
+   * Drops the partitions of a partitioned table, which keeps their list for an undrop. A partition
+   * that is dropped alone is removed from its parent's list.
    */
   private void dropPartitions(Table table) {
     table.partitions().forEach(partition -> doomed.add(partition.oid()));
@@ -204,7 +216,9 @@ final class Removal {
   }
 
   /**
-   * * A session that sees one domain may have saved only that domain's values before it drops them.
+   * Makes the commit fail if the table has rows in other residency domains, when the session has
+   * chosen to see only one domain. Such a session may have saved only that domain's values before
+   * it drops them.
    */
   private void keepUnseenRows(TableSpec table) {
     if (Border.divides(table) && !edit.context().setting(Border.SETTING).orElse("").isEmpty()) {
@@ -242,7 +256,8 @@ final class Removal {
   }
 
   /**
-   * The table remembers the last foreign key and restrictive policy of each name, for an undrop.
+   * Drops a trigger, policy or constraint by cascade. The table remembers the last foreign key and
+   * restrictive policy of each name as severed, so that an undrop can add them again.
    */
   private void dropPart(Table table, Part part, String cause) {
     cascade(
@@ -294,7 +309,10 @@ final class Removal {
     edit.change(table, each -> each.with(column.withDefault(Optional.empty())));
   }
 
-  /** The caller removes a stored key, which needs a rewrite. */
+  /**
+   * Drops a constraint and what depends on it. If it is the stored key, only the dependents go: the
+   * caller removes that key, which needs a rewrite.
+   */
   void dropConstraint(Table table, Part part) {
     subject = "constraint " + part.name() + " on " + describe(table);
     dropReferencesTo(table, part);
@@ -326,8 +344,9 @@ final class Removal {
   }
 
   /**
-   * If the {@code home_of} column had two keys, the rows may be with the parents of the dropped
-   * one.
+   * Marks the foreign key that now gives the rows their homes as not valid. If the {@code home_of}
+   * column had two keys, the rows may still be in the homes of the dropped key's parents.
+   * Validating the remaining key moves them.
    */
   private static void untie(Edit edit, Table table) {
     for (Reference reference : edit.schema().referencesFrom(table)) {
@@ -341,7 +360,10 @@ final class Removal {
     }
   }
 
-  /** Drops the views and the foreign keys of other columns that need a column. */
+  /**
+   * Drops what needs a column: views, generated columns, triggers, and the foreign keys that refer
+   * to it. Refuses a column that the table can't do without.
+   */
   void dropDependents(Table table, String name) {
     SqlColumn column = Columns.get(table, name);
     String cause = "column " + name + " of " + describe(table);
@@ -368,7 +390,10 @@ final class Removal {
     }
   }
 
-  /** The stored field stays declared, so that no later column gets its name. */
+  /**
+   * Drops a column with its indexes, constraints and sequences, and remembers it for an undrop. No
+   * row is written. The stored field stays declared, so that no later column gets the field's name.
+   */
   void dropColumn(Table before, String name) {
     if (!name.equals(Locality.HIDDEN_COLUMN)) {
       keepUnseenRows(before.spec());

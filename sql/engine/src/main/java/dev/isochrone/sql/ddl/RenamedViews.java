@@ -18,10 +18,18 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Amends the views that use what an edit has renamed. Objects are as they were before the edit. */
+/**
+ * Amends the stored texts of the views that use what an edit has renamed. The objects that its
+ * methods take are as they were before the edit.
+ */
 final class RenamedViews {
   private RenamedViews() {}
 
+  /**
+   * Amends views for objects that have new names or schemas.
+   *
+   * @param schemas gives the new name of each schema in a view's search path
+   */
   static void followObjects(Edit edit, List<SqlObject> renamed, UnaryOperator<String> schemas) {
     Dependencies graph = edit.draft().basis().dependencies();
     Map<TableName, SqlObject> now = new HashMap<>();

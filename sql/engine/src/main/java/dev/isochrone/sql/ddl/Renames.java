@@ -24,7 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Renames objects, and moves them to other schemas. The texts that name them follow. */
+/**
+ * Renames objects, and moves them to other schemas. The stored texts that name them, such as views
+ * and defaults, are amended.
+ */
 final class Renames {
   private Renames() {}
 
@@ -61,6 +64,11 @@ final class Renames {
     }
   }
 
+  /**
+   * Renames an object and its stored table.
+   *
+   * @param wanted the name for the stored table, which is varied if it is in use
+   */
   static void rename(Edit edit, SqlObject object, String newName, String wanted) {
     move(edit, object, edit.storedName(object.schema(), wanted), newName);
     follow(edit, List.of(object), UnaryOperator.identity());
@@ -132,6 +140,7 @@ final class Renames {
 
   private static void move(Edit edit, SqlObject object, TableName stored, String name) {
     TableSpec old = object.spec();
+    // Storing the definition under its old name first gives it an id of its own if it has none.
     edit.put(old, object.definition());
     edit.put(
         old.as(old.id(), stored, old.load()),

@@ -55,6 +55,10 @@ final class Residencies {
     editor.view().schema().referencesTo(table).forEach(Residencies::check);
   }
 
+  /**
+   * Gives a residency to a table and to all that are related to it, and rewrites those whose
+   * placement changes.
+   */
   private static void set(Editor editor, Table named, TableOptions options) {
     Edit before = editor.view();
     List<Table> tables =
@@ -70,7 +74,10 @@ final class Residencies {
     tables.forEach(table -> SurviveOption.checkKept(editor.view(), table));
   }
 
-  /** The table, and all that foreign keys tie to it, other than global parents. */
+  /**
+   * Returns the table and all that foreign keys connect with it, directly or not. Global parents
+   * are left out.
+   */
   private static List<Table> related(Schema schema, Table first) {
     SuccessorsFunction<Table> neighbours =
         table ->
@@ -109,7 +116,10 @@ final class Residencies {
     }
   }
 
-  /** The new homes have the present names of the regions. */
+  /**
+   * Refuses a table whose homes a restore has mapped to regions with other names. A residency gives
+   * the table new homes, which have the present names of the regions.
+   */
   private static void checkNotMapped(Table table) {
     if (table.isByRow()
         && table.spec().placement().rule() instanceof HomeRule.ByValue rule
@@ -132,6 +142,10 @@ final class Residencies {
     }
   }
 
+  /**
+   * Returns the regions of a domain, by asking for the possible homes of a made-up table with that
+   * residency. Empty if the domain does not exist.
+   */
   private static SortedSet<Region> regionsOf(Edit edit, Table table, DomainName domain) {
     Placement anywhere =
         new Placement(
@@ -175,7 +189,8 @@ final class Residencies {
   }
 
   /**
-   * Of the rows that a rewrite reads, those that this node must write. Other domains take the rest.
+   * Filters the rows that a rewrite reads, leaving those that this node must write. When a table
+   * gets residency by home, each domain reads all rows, and keeps its own.
    */
   static Iterator<@Nullable Object[]> share(
       Table before, Table after, Iterator<@Nullable Object[]> rows) {
@@ -195,8 +210,8 @@ final class Residencies {
                     after.name(), after.spec().placement().domains())
                 .withHint("Give them a home inside first.");
           }
-          // With an earlier residency, no other domain has read the row. The upload then refuses
-          // it.
+          // If the table had a residency before, no other domain has read this row. So it is kept,
+          // and the upload refuses it if it is outside.
           return side == Border.Side.INSIDE
               || !Border.divides(after.spec())
               || !before.spec().placement().domains().isEmpty();

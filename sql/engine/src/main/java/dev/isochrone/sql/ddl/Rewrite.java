@@ -28,8 +28,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the rows of a table into a replacement with another layout, which has the same columns.
+ * Work on rows that a step of DDL has planned: copying a table's rows into a replacement with the
+ * same columns, but other types, values, key or placement. The static methods plan it, and the
+ * {@link Editor} runs it.
  *
+ * @param before the table before the edit
  * @param values by the positions of columns, what computes their new values from an old row
  */
 record Rewrite(Table before, Map<Integer, Conversion> values) {
@@ -41,7 +44,9 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     }
   }
 
-  /** One pass over the rows, in which neither rewrite sees the other's values. */
+  /**
+   * Combines two rewrites into one pass over the rows, in which neither sees the other's values.
+   */
   Rewrite with(Rewrite later) {
     Map<Integer, Conversion> both = new TreeMap<>(values);
     both.putAll(later.values);
@@ -79,6 +84,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     edit.then(new Rewrite(table, Map.of()));
   }
 
+  /** Refuses a rewrite that changes the stored keys or homes of a table with subjects. */
   private static void checkSubjects(Edit edit, Table before, Set<String> computed) {
     Table after = edit.current(before);
     List<KeyColumn> key = before.spec().key();
@@ -98,8 +104,9 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /**
-   * Tells restores by which fields they can't find an erased row in the old table. That includes
-   * the fields that vanish, because later columns may take their names.
+   * Records the fields whose values differ between the old and the new table. A restore can't find
+   * an erased row in the old table by such a field. That includes the fields that vanish, because
+   * later columns may take their names.
    */
   private static void noteComputed(Edit edit, Table before, Set<String> computed) {
     Table after = edit.current(before);
@@ -116,6 +123,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
         .collect(Collectors.toSet());
   }
 
+  /** Gives the table its new layout, and its indexes the placements that go with it. */
   private static void layOut(
       Edit edit,
       Table table,
@@ -149,7 +157,10 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     }
   }
 
-  /** Runs it in a transaction whose workspace has the edit. */
+  /**
+   * Rewrites this domain's rows, and records the work for the other residency domains. The
+   * transaction's workspace must have the edit.
+   */
   void run(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Table after = edit.current(before);
     if (!values.isEmpty() && !Border.divides(after.spec())) {

@@ -42,7 +42,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Creates, alters and drops roles, and changes their memberships. See {@link AccessStatements}. */
+/**
+ * Creates, alters and drops roles, and changes their memberships. {@link AccessStatements} explains
+ * the parameters.
+ *
+ * <p>A role is <b>declared</b> if {@code CREATE ROLE} has made it. Other roles are callers that the
+ * cluster knows from outside SQL, with grants of their own. Passwords are kept with the users of
+ * the cluster, so they change only after the transaction has committed.
+ */
 record RoleChanges(
     Edit edit,
     Consumer<String> checkAlone,
@@ -63,7 +70,7 @@ record RoleChanges(
     }
   }
 
-  /** With the changes so far. */
+  /** Returns the roles with the changes so far. */
   private Roles roles() {
     return new Roles(edit.schema(), edit.store().access(), edit.authority().roles().login());
   }
@@ -72,6 +79,7 @@ record RoleChanges(
     return roles().require(edit.authority().nameIn(role));
   }
 
+  /** Throws unless the action is permitted, or the current role is a superuser. */
   private void require(boolean isPermitted, String what) {
     if (!isPermitted && !edit.authority().current().isSuperuser()) {
       throw edit.authority().refuse("permission denied to " + what);
@@ -79,7 +87,9 @@ record RoleChanges(
   }
 
   /**
-   * {@code CREATEROLE} must not lead to a superuser, or to the grants of a caller from outside SQL.
+   * Whether {@code CREATEROLE} lets the current role manage this one. That attribute must not lead
+   * to a superuser, or to the grants of a caller from outside SQL. So neither this role nor any of
+   * which it is a member may be one of those.
    */
   private boolean canManage(String role) {
     Roles roles = roles();
@@ -92,6 +102,10 @@ record RoleChanges(
                             || each.equals(Roles.DATABASE_OWNER))));
   }
 
+  /**
+   * Runs {@code CREATE ROLE} or {@code ALTER ROLE}. {@code SUPERUSER} goes together with membership
+   * in the role of the cluster's administrators.
+   */
   private void define(DefineRole statement) {
     String name =
         statement.isNew() ? edit.authority().nameIn(statement.role()) : resolve(statement.role());
@@ -163,13 +177,18 @@ record RoleChanges(
                     role));
   }
 
+  /**
+   * Sets a password once the transaction has committed. An empty password stands for {@code
+   * PASSWORD NULL}.
+   */
   private void setPassword(String name, String password) {
     StoreAccess access = edit.store().access();
     Context context = edit.context();
     if (HASHED.matcher(password).matches()) {
       throw SqlException.notSupported("a password that is hashed already");
     }
-    // Nothing refers to a role by its id. A new id tells whether this statement gets committed.
+    // The role gets a new id, which is harmless because nothing refers to a role by its id. If the
+    // committed schema has that id, this statement was not rolled back.
     long id = context.random() | 1;
     SqlObject role = edit.schema().role(name).orElseThrow();
     edit.put(role.spec(), role.definition().withId(id));
@@ -236,7 +255,10 @@ record RoleChanges(
     }
   }
 
-  /** A superuser from an earlier release must not get actions of the cluster that it has lacked. */
+  /**
+   * Checks the right to change the members of a role that gives actions on the cluster. Being a
+   * superuser is not enough: one from an earlier release must not get actions that it has lacked.
+   */
   private void requireActionsOf(String role) {
     FormatChecks.require(
         edit.store(), FormatFeature.WIDER_RIGHTS, "a change of the members of " + role);
@@ -286,6 +308,7 @@ record RoleChanges(
         .forEach(member -> changeMemberships(member.name(), all -> all.remove(name)));
   }
 
+  /** Drops the cluster's user or role of this name once the transaction has committed. */
   private void dropCaller(String name) {
     StoreAccess access = edit.store().access();
     if (access.policy().users().containsKey(name) || access.policy().roles().contains(name)) {

@@ -23,8 +23,8 @@ final class RowBatches {
   private RowBatches() {}
 
   /**
-   * Reads at a new snapshot outside the session's transaction, and gives way to requests. The
-   * action also gets its reader.
+   * Passes over a table at a new snapshot outside the session's transaction, and gives way to
+   * requests after each batch. The action also gets the reader of that snapshot.
    */
   static void forEach(
       Context context,
@@ -37,7 +37,10 @@ final class RowBatches {
     }
   }
 
-  /** The same as the next statement of a transaction. Writers wait for that, so it never rests. */
+  /**
+   * Passes over a table as the next statement of a transaction. Writers wait for that transaction,
+   * so the pass never rests.
+   */
   static void forEach(
       Context context,
       String what,

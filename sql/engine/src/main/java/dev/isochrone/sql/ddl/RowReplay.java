@@ -48,8 +48,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of a transaction that a failover has lost again, as one statement. It changes no
- * other rows, because the lost rows already include the effects of the transaction's cascades.
+ * Replays a transaction that a failover has lost: writes its rows again, as one statement. It
+ * changes no other rows, because the lost rows already include the effects of the transaction's
+ * cascades.
+ *
+ * <p>Each row has three versions: the <b>base</b> before the lost transaction, the <b>lost</b> one
+ * that the transaction wrote, and the <b>present</b> one. Unless it may overwrite, the replay
+ * refuses if any present row differs from its base. The table may have been altered since, so lost
+ * rows are converted to its present columns and keys.
  */
 public final class RowReplay {
 
@@ -72,9 +78,14 @@ public final class RowReplay {
   private final RowWriter writer;
   private final boolean overwrites;
 
-  /** A table with a row that has its lost values: from a replay, or from another n = n + 1. */
+  /**
+   * A table with a row that differs from its base, but has its lost values already. That can come
+   * from an earlier replay, or from another {@code n = n + 1}. The replay then goes on, to learn
+   * whether all rows are like that, and refuses at the end.
+   */
   private @Nullable OfTable changed;
 
+  /** Whether all rows so far had their lost values already. */
   private boolean areAllWritten = true;
 
   public RowReplay(Library library, Context context, boolean overwrites) {
@@ -114,7 +125,10 @@ public final class RowReplay {
     return new OfTable(stored, List.of()).findPresent(lost);
   }
 
-  /** Parents come first if they give their children homes. */
+  /**
+   * Counts a table and those from which it takes its homes. Sorting by this count puts such parents
+   * before their children.
+   */
   private int ancestors(Table table) {
     Set<Long> seen = new HashSet<>();
     Optional<Table> next = Optional.of(table);
@@ -124,6 +138,7 @@ public final class RowReplay {
     return seen.size();
   }
 
+  /** Replays the writes of one table. */
   private final class OfTable {
     private final SqlTransaction transaction = context.transaction();
     private final Table table;
@@ -139,6 +154,7 @@ public final class RowReplay {
           successor(context.schema(), stored)
               .orElseThrow(() -> SqlState.SERIALIZATION_FAILURE.error("a table has changed"));
       this.former = PastRows.formOf(table, stored, context.store(), context.schema());
+      // A global table has each row under every home. One of those writes is enough.
       Set<Key> global = new HashSet<>();
       for (Write write : all) {
         if (Chunks.isChunk(stored, write.key())) {
@@ -171,7 +187,10 @@ public final class RowReplay {
           presentKeys(lost), keys -> transaction.table(table.spec()).get(keys, Guard.NONE));
     }
 
-    /** Without a definition there are no constraints, and columns would not keep every value. */
+    /**
+     * Writes the stored documents of a table without a definition. Such a table has no constraints,
+     * and decoding its rows into columns would not keep every value.
+     */
     private void writeDocuments(List<Key> keys) {
       var present = transaction.table(table.spec()).get(keys, Guard.LOCK);
       WriteBatcher batcher = new WriteBatcher(transaction.table(table.spec()));
@@ -214,7 +233,11 @@ public final class RowReplay {
       writer.reinsert(table, inserted);
     }
 
-    /** Follows rows to other homes, unless the transaction has moved one itself. */
+    /**
+     * Reads rows, and looks in the other homes for those that have moved since. If the lost
+     * transaction has moved a row itself, its keys name that row in two homes, and each key is read
+     * as it is.
+     */
     private <T> List<Optional<T>> follow(
         List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
       boolean mayHaveMoved =
@@ -223,6 +246,12 @@ public final class RowReplay {
       return mayHaveMoved ? HomeKeys.findInAnyHome(table, keys, get) : get.apply(keys);
     }
 
+    /**
+     * Compares a present row with its base, and throws if it has neither its base nor its lost
+     * values.
+     *
+     * @param isPresent tests whether a version equals the present row
+     */
     private void checkUnchanged(Write write, Predicate<Optional<Document>> isPresent) {
       boolean isWritten = isPresent.test(write.document());
       areAllWritten &= isWritten;
@@ -246,6 +275,10 @@ public final class RowReplay {
       return lost.stream().map(this::presentKey).toList();
     }
 
+    /**
+     * Converts a lost key to the key of the present table. A row of a global table, or one that had
+     * no home, gets the home near this region.
+     */
     private Key presentKey(Key lost) {
       @Nullable Object[] row = convert(lost, Document.EMPTY, at -> null);
       if (table.isGlobal() || (table.isByRow() && row[table.homePosition()] == null)) {
@@ -254,7 +287,11 @@ public final class RowReplay {
       return RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(lost)));
     }
 
-    /** Empty if a large value is neither among the lost chunks nor in the present row. */
+    /**
+     * Decodes a lost or base version into a row of the present table. Columns that were added since
+     * keep their present values, or get their defaults. Empty if a large value is neither among the
+     * lost chunks nor in the present row.
+     */
     private Optional<@Nullable Object[]> decode(
         Key key, Document stored, Optional<@Nullable Object[]> present) {
       Function<Key, Optional<Document>> find =

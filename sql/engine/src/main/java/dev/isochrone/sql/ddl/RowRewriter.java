@@ -41,8 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of a table into the overlay of its replacement, in the layout of a {@link
- * Rewrite}.
+ * Does the copying of a {@link Rewrite}: converts a table's rows to the new layout, and writes them
+ * with their index entries into the transaction's private rows of the replacement. An online
+ * rewrite also removes and adds single rows, to catch up with other writers.
  */
 final class RowRewriter {
   private final Rewrite rewrite;
@@ -56,9 +57,10 @@ final class RowRewriter {
   /** Whether the rows may get other homes. */
   private final boolean isPlaced;
 
+  /** Makes the new hidden keys of this rewrite unpredictable. */
   private final long salt;
 
-  /** The workspace of the transaction has the edit. */
+  /** Prepares the copying. The workspace of the transaction must have the edit. */
   RowRewriter(Rewrite rewrite, Edit edit, SqlTransaction transaction) {
     this.rewrite = rewrite;
     this.before = rewrite.before();
@@ -115,7 +117,13 @@ final class RowRewriter {
     }
   }
 
-  /** Removes the copies that were made of these rows as a transaction reads them. */
+  /**
+   * Removes the copies of these rows from the replacement.
+   *
+   * @param keys stored keys of the old table
+   * @param source reads the rows as they were when they were copied, which gives the keys of the
+   * copies
+   */
   void remove(List<Key> keys, SqlTransaction source) {
     List<@Nullable Object[]> copies =
         read(transaction, after, Lists.transform(convert(keys, source), RowCodec::keyOf));
@@ -125,7 +133,10 @@ final class RowRewriter {
     indexWriters().forEach(index -> index.remove(copies));
   }
 
-  /** Copies those of these rows that a transaction finds. */
+  /**
+   * Copies the rows with these keys, as far as {@code source} finds them. Throws if a new key is
+   * taken.
+   */
   void add(List<Key> keys, SqlTransaction source) {
     List<@Nullable Object[]> rows = convert(keys, source);
     Set<Key> taken = new HashSet<>();
@@ -177,8 +188,9 @@ final class RowRewriter {
   }
 
   /**
-   * A row keeps its hidden key, so that an erasure by that key finds the row in backups. A new one
-   * looks random, but is the same for each version of the row.
+   * Returns the hidden key of a row's copy. A row that has a hidden key keeps it, so that an
+   * erasure by that key finds the row in backups. A new one is a hash of the old key: it looks
+   * random, but is the same for each version of the row.
    */
   private KeyPart hiddenKey(@Nullable Object[] row) {
     Key key = RowCodec.keyOf(row);

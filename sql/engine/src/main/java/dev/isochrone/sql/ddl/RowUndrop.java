@@ -73,7 +73,10 @@ public final class RowUndrop {
   /** For each column, its position in {@link #former}, or -1. */
   private final List<Integer> positions;
 
-  /** For the OID of each sequence of the table, the last of its values in the rows. */
+  /**
+   * For the OID of each sequence of the table, the furthest of its values in the past rows. The
+   * sequence must skip past it.
+   */
   private final Map<Integer, Long> lastValues = new HashMap<>();
 
   private long seen;
@@ -114,6 +117,7 @@ public final class RowUndrop {
 
   private static List<String> insertAll(Backfill backfill, Options options, List<Table> tables) {
     Editor editor = backfill.editor();
+    // Mark the foreign keys as not valid while the rows arrive.
     editor.run(edit ->
         foreignKeys(edit, tables)
             .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
@@ -134,7 +138,7 @@ public final class RowUndrop {
             .breadthFirst(table));
   }
 
-  /** The foreign keys of the tables, as they are before their validation. */
+  /** Returns a validation for each foreign key of the tables, with the key marked as not valid. */
   private static List<Validation> foreignKeys(Edit edit, List<Table> tables) {
     return tables.stream()
         .flatMap(table -> edit.schema().referencesFrom(edit.current(table)).stream())
@@ -164,7 +168,8 @@ public final class RowUndrop {
           SqlTransaction.beginBounded(backfill.store(), WriteConcern.HOME, () -> {})) {
         Context context = backfill.contextOf(transaction, schema);
         var _ = missing(context, batch, Guard.NONE);
-        // Also those of skipped rows, or a later row would get their children.
+        // The values of skipped rows count too. Otherwise a later row could get such an id, and
+        // with it the children of the skipped row.
         noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
       }
     });
@@ -201,7 +206,11 @@ public final class RowUndrop {
     return "%s: inserted %s of the %s rows of that moment".formatted(table.name(), inserted, seen);
   }
 
-  /** History hides erased rows, but the copy in this region may lack the latest erasures. */
+  /**
+   * Inserts those of these past rows that the table lacks, and returns their number. History hides
+   * erased rows, but the copy in this region may lack the latest erasures. So it locks the keys,
+   * which leaves out the erased ones.
+   */
   private int insert(Context context, List<Key> batch) {
     List<Key> keys = context.transaction().table(table.spec()).lockUnerased(batch);
     List<Row> unerased =
@@ -218,8 +227,10 @@ public final class RowUndrop {
   }
 
   /**
-   * The past rows that the table lacks, with the present columns. Throws if one of them can't
-   * return.
+   * Returns the past rows that the table lacks, with the present columns. Throws if one of them
+   * can't return.
+   *
+   * @param guard {@code NONE} in the first pass, and {@code LOCK} in the second
    */
   private List<@Nullable Object[]> missing(Context context, List<Row> batch, Guard guard) {
     TableReader reader = new TableReader(context.transaction(), context);
@@ -252,6 +263,10 @@ public final class RowUndrop {
     return rows;
   }
 
+  /**
+   * Removes the rows whose unique values are taken, by a present row or an earlier one of the
+   * batch. Throws unless conflicts may be skipped.
+   */
   private void removeDuplicates(
       Context context, Index index, List<@Nullable Object[]> rows, Guard guard) {
     List<Key> wanted =
@@ -284,7 +299,10 @@ public final class RowUndrop {
     }
   }
 
-  /** Ignores moves, and the columns that were added since, whose defaults may be volatile. */
+  /**
+   * Whether a present row equals a past one. It ignores a move to another home, and the columns
+   * that were added since, whose defaults may be volatile.
+   */
   private boolean isSame(Row stored, @Nullable Object[] present) {
     @Nullable Object[] old = convert(stored, at -> present[at]);
     if (table.locality().filter(own -> own.isHidden() || own.isInherited()).isPresent()) {

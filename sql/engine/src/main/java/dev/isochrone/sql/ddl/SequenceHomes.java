@@ -21,7 +21,14 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves a sequence to one region, or makes it regional, by replacing the table of its counters. */
+/**
+ * Places sequences. A sequence has one counter in one region, or is <b>regional</b> and has a
+ * counter in each home. A change of that placement replaces the table of its counters, and
+ * continues after all former values.
+ *
+ * <p>The sequence of a column follows its table, its <b>owner</b>. For example, it becomes regional
+ * when the table gets homes by row, so that inserts need no other region.
+ */
 final class SequenceHomes {
 
   private SequenceHomes() {}
@@ -70,7 +77,10 @@ final class SequenceHomes {
         comment.text().map(PlacementComment::remove).filter(rest -> !rest.isEmpty()));
   }
 
-  /** The homes of a restored owner can have former names. */
+  /**
+   * Returns the placement of a regional sequence. If a restore has mapped the owner's homes to
+   * other regions, the counters get the same mapping.
+   */
   private static Placement regional(Optional<Table> owner) {
     HomeRule ofRows =
         owner.filter(Table::isByRow).map(table -> table.spec().placement().rule()).orElse(null);
@@ -87,7 +97,11 @@ final class SequenceHomes {
   }
 
   /**
-   * Places the sequences that a statement has added to a table, or all if it has placed the table.
+   * Places a table's sequences after a statement: those that the statement has added, or all if it
+   * has changed the table's placement.
+   *
+   * @param before the schema before the statement
+   * @param isPlaced whether the statement has changed the table's placement
    */
   static void follow(Editor editor, Table table, Schema before, boolean isPlaced) {
     Edit view = editor.view();
@@ -97,6 +111,8 @@ final class SequenceHomes {
     }
     Placement placement = now.spec().placement();
     for (Sequence sequence : view.schema().sequencesOf(now)) {
+      // One counter serves a table in one region, and a table that has residency by home but no
+      // homes by row if its sequence has a single residency.
       if (isPlaced
           && (placement.rule() instanceof HomeRule.Pinned
               || (placement.isResidentByHome()

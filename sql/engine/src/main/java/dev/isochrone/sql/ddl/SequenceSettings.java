@@ -101,7 +101,9 @@ final class SequenceSettings {
     if (editor.transaction().isPresent()
         && done.resolver().find(alter.name()).orElse(null) instanceof Sequence next) {
       Sequence old = get(done.draft().basis(), next.oid());
-      // After a failover, a counter skips by its present settings. So those of a generation stay.
+      // After a failover, a counter skips values by its present settings, so the settings must not
+      // change within a generation. New steps therefore begin a new generation, unless the sequence
+      // never skips (its lead is 0).
       if (alter.options().restart().isEmpty()
           && !old.definition().hasStepsOf(next.definition())
           && (old.definition().lead() > 0 || next.definition().lead() > 0)) {
@@ -113,7 +115,10 @@ final class SequenceSettings {
     }
   }
 
-  /** Begins a generation of an edited sequence after all values of its former state. */
+  /**
+   * Restarts an edited sequence after all values that its former state may have handed out. Each
+   * restart begins a new <b>generation</b> of its counters.
+   */
   static void carryOver(Editor editor, Sequence old) {
     long mark = Setbacks.markOf(editor.context().store());
     Restart position = Sequences.close(editor.context(), old);
@@ -175,6 +180,10 @@ final class SequenceSettings {
     }
   }
 
+  /**
+   * Applies options to the old definition, or to PostgreSQL's defaults, and checks the result.
+   * {@code ~maxOf(type)} is the lowest value of a type.
+   */
   private static SequenceDefinition define(
       Edit edit, SequenceOptions options, Type defaultType, Optional<SequenceDefinition> old) {
     Type type = options.type().map(edit.resolver()::type).orElse(defaultType);
@@ -244,6 +253,12 @@ final class SequenceSettings {
     return Long.MAX_VALUE >> (Long.SIZE - Byte.SIZE * type.length());
   }
 
+  /**
+   * Chooses a limit.
+   *
+   * @param written empty if the statement does not name the limit; an empty value for {@code NO
+   * MINVALUE} or {@code NO MAXVALUE}
+   */
   private static long limit(Optional<OptionalLong> written, Optional<Long> old, long byDefault) {
     return written.map(value -> value.orElse(byDefault)).or(() -> old).orElse(byDefault);
   }
@@ -261,6 +276,8 @@ final class SequenceSettings {
 
   private static SequenceDefinition withOwner(
       Edit edit, String schema, SequenceDefinition definition, SequenceOptions options) {
+    // Reversed, the parts are column, table and schema. OWNED BY NONE has no parts, and null means
+    // no such clause.
     List<String> parts = options.ownedBy().map(Lists::reverse).orElse(null);
     if (parts == null || parts.isEmpty()) {
       return parts == null ? definition : definition.ownedBy(Optional.empty());

@@ -31,7 +31,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Keeps the texts of defaults and checks such that they bind to what their author meant. */
+/**
+ * Produces and maintains the texts in which definitions store expressions, such as defaults and
+ * checks. A stored text is the printed form of the bound expression, so it binds to what its author
+ * meant in any later session. Renames and changes of types amend these texts.
+ */
 final class StoredTexts {
   private StoredTexts() {}
 
@@ -93,7 +97,7 @@ final class StoredTexts {
     return bound;
   }
 
-  /** Binds the default and the checks of a column that has a new type. */
+  /** Checks the default of a column that has a new type, and prints the table's checks anew. */
   static void rebind(Edit edit, Table table, SqlColumn column) {
     if (column.defaultText().isPresent()
         && !succeeds(() -> Defaults.bind(edit.library(), edit.context(), table, column))) {
@@ -119,7 +123,11 @@ final class StoredTexts {
                 + Names.quote(newName));
   }
 
-  /** Follows the new names and schemas of objects, which are as they were before this edit. */
+  /**
+   * Amends the texts that name objects which the edit has renamed or moved.
+   *
+   * @param objects as they were before this edit
+   */
   static void rename(Edit edit, List<SqlObject> objects) {
     Dependencies graph = edit.draft().basis().dependencies();
     Set<Integer> oids = Set.copyOf(Lists.transform(objects, SqlObject::oid));

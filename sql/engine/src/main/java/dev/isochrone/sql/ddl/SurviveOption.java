@@ -10,7 +10,11 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.FormatChecks;
 
-/** The option {@code survive} of a table, and the setting that a database gives to its tables. */
+/**
+ * The option {@code survive} of a table, and the setting by which a database gives that option to
+ * its tables. With {@code survive = 'region'}, a table promises to keep its writes if a region
+ * fails, so each of its homes needs another region that may inherit the rows.
+ */
 final class SurviveOption {
   private SurviveOption() {}
 

@@ -45,7 +45,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The options in {@code WITH (...)} and {@code SET (...)}. */
+/**
+ * The options in {@code WITH (...)} and {@code SET (...)}. The constructor refuses unknown and
+ * contradictory options, and the other methods parse the values.
+ */
 final class TableOptions {
   private static final String PLAIN_KEYS = "plain_keys";
 
@@ -129,7 +132,7 @@ final class TableOptions {
     return new TableOptions(options, OF_VIEW::contains, environment);
   }
 
-  /** Empty for a regional sequence. */
+  /** Returns the home that the options give a sequence. Empty for a regional sequence. */
   static Optional<Region> homeOfSequence(List<Option> written, Environment environment) {
     TableOptions options =
         new TableOptions(written, Set.of("home", "locality")::contains, environment);
@@ -172,7 +175,10 @@ final class TableOptions {
     }
   }
 
-  /** Stores the options that have no effect. */
+  /**
+   * Stores the options that are accepted for PostgreSQL's sake but have no effect, so that the
+   * catalog shows them.
+   */
   void noteRemarks(Edit edit, Table table) {
     Tuning.ofTable(edit, table, written);
     SqlObject object = edit.current(table).object();
@@ -267,7 +273,10 @@ final class TableOptions {
         table, rule.or(() -> homeColumn(table).filter(any -> !hasLocality()).map(this::byColumn)));
   }
 
-  /** The same with this rule instead of the one that the options name. */
+  /**
+   * Returns the placement of the table with these options, but with this rule for homes instead of
+   * the one that they name. Without a rule, the table keeps its own.
+   */
   Placement placementOf(Table table, Optional<HomeRule> rule) {
     Placement old =
         read("policy", text -> multiMaster(table.spec().placement(), text))

@@ -66,7 +66,9 @@ final class TemplateCopy {
   }
 
   /**
-   * The copy keeps owners and policies, so the template's owner needs no privileges on its tables.
+   * Checks the right to read a table of the template. The copy keeps owners and policies, so the
+   * template's owner needs no privileges on its tables. Nor does a role with {@code CREATEDB}, if
+   * the database is marked as a template.
    */
   private void authorize(Edit edit, TableSpec original) {
     Actor actor = edit.authority().current();
@@ -75,7 +77,8 @@ final class TemplateCopy {
       edit.store().access().vouchFor(original);
     } else {
       SqlObject object = edit.schema().object(original.visibleName()).orElseThrow();
-      // In the copy, it could change the tables that policies read.
+      // A role that row security restricts is refused. In its copy, it could change the tables that
+      // the policies read.
       edit.schema()
           .asTable(object)
           .ifPresentOrElse(
@@ -93,8 +96,8 @@ final class TemplateCopy {
   }
 
   /**
-   * An erasure would miss the copy of a subject's row, and the copy of a moved row could leave its
-   * domain.
+   * Refuses a table that can't be copied. With subjects, an erasure would miss the copy of a row.
+   * With residency by home, the copy of a row that was moved could leave its domain.
    */
   private static void checkCopyable(TableSpec table, Store store) {
     if (!(table.attributes().isTransactional() || table.isMultiMaster())

@@ -180,6 +180,10 @@ final class TriggerDefinitions {
     }
   }
 
+  /**
+   * Turns a table's foreign keys off for {@code DISABLE TRIGGER ALL}, or on again. PostgreSQL
+   * enforces foreign keys by triggers, so that statement covers them.
+   */
   private static TableDefinition withForeignKeys(Edit edit, Table table, TriggerMode mode) {
     TableDefinition enabled =
         table.parts(Part.DisabledKeys.class).stream()

@@ -45,7 +45,10 @@ final class Truncation {
     writer.finish();
   }
 
-  /** Locks the tables, and looks again, because the schema may change during a wait. */
+  /**
+   * Finds and locks the tables. The schema may change during a wait, so it repeats until a pass
+   * takes no new lock.
+   */
   private static List<Table> lock(Editor editor, Definition.Truncate truncate) {
     Context context = editor.context();
     while (true) {
@@ -71,7 +74,10 @@ final class Truncation {
     }
   }
 
-  /** No policy applies, so the grant to delete does not suffice where one would. */
+  /**
+   * Checks the right to truncate a table. Without the privilege, a grant of the cluster to delete
+   * rows suffices, unless row security restricts the role: {@code TRUNCATE} applies no policies.
+   */
   private static void authorize(Actor actor, Table table) {
     if (actor.holds(Guarded.of(table.object()), Privilege.TRUNCATE)) {
       actor.vouchFor(table.object(), /* isWritten= */ true);

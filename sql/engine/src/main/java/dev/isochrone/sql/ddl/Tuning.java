@@ -12,7 +12,10 @@ import dev.isochrone.sql.syntax.Option;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores {@link Hints}, and says that they have no effect. */
+/**
+ * Stores the {@link Hints} of tables, columns and indexes: PostgreSQL's options for speed, such as
+ * {@code fillfactor}. They only appear in the catalog, and a notice says that they have no effect.
+ */
 final class Tuning {
   private Tuning() {}
 
@@ -59,6 +62,11 @@ final class Tuning {
         .toList();
   }
 
+  /**
+   * Stores hints. An option with an empty value is removed.
+   *
+   * @param subject 0 for the table, a column's number, or the negated number of an index
+   */
   private static void set(Edit edit, Table table, int subject, List<Option> options) {
     SqlObject object = edit.current(table).object();
     ObjectDefinition changed = Hints.set(object.definition(), subject, options);

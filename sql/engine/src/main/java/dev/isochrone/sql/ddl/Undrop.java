@@ -42,12 +42,18 @@ import java.util.stream.Stream;
  * Brings a dropped object back, with what it needs and with the views and foreign keys that its
  * drop has taken. The engine does this, because the controllers can't read definitions.
  *
+ * <p>A drop <b>keeps</b> the stored tables for a while. Objects that were dropped together have the
+ * same time of their drop. {@link Arrivals} fits their definitions into the live schema, with new
+ * names or ids where theirs are in use.
+ *
  * <p>{@link #run} is one change of the directory. A foreign key between tables that have changed
  * independently is enforced from then on, and valid after {@link #validate}.
  */
 public final class Undrop {
   private final Edit edit;
+  /** The dropped tables that the store keeps, by their ids. */
   private final Map<Integer, TableSpec> kept;
+  /** The schema in which the kept definitions are read. */
   private final Schema saved;
   private final SqlObject wanted;
   private final List<String> notes = new ArrayList<>();
@@ -114,7 +120,8 @@ public final class Undrop {
   }
 
   /**
-   * Validates the home key of a restored table, which moves its rows. Returns a note on a failure.
+   * Validates the foreign key that gives a restored table its homes, which moves its rows to the
+   * homes of their parents. Returns a note on a failure.
    */
   public static List<String> gatherRows(Backfill backfill, int tableId) {
     Editor editor = backfill.editor();
@@ -126,7 +133,10 @@ public final class Undrop {
     return validate(editor, List.of(new Validation(key.child(), key.key(), Optional.empty())));
   }
 
-  /** The table has missed the changes of its types. */
+  /**
+   * Checks the rows of an undropped table against its enums and domains, whose changes it has
+   * missed while it was dropped. Returns a note on a failure.
+   */
   private Optional<String> checkTypes(Table undropped) {
     try {
       Edit view = edit.editor().view();
@@ -196,7 +206,8 @@ public final class Undrop {
   }
 
   /**
-   * A view returns if it was dropped with any form of the table, and needs no other dropped one.
+   * Brings back the views on the object. A view returns if it was dropped together with the table
+   * or one of its predecessors, and needs no other dropped table.
    */
   private void bringViews() {
     Set<HlcTimestamp> drops =
@@ -232,7 +243,7 @@ public final class Undrop {
         saved, edit.schema(), edit.context().random(), dropOf(wanted).orElseThrow());
   }
 
-  /** Changes nothing if it throws. */
+  /** Adds these kept objects to the draft. It changes nothing if it throws. */
   private void bring(Arrivals arrivals, List<SqlObject> objects) {
     Arrivals.Fitted fitted = arrivals.fit(objects);
     checkViews(fitted.tables().values());
@@ -261,7 +272,10 @@ public final class Undrop {
     }
   }
 
-  /** The rows of a materialized view stay away, because their sources may have been erased. */
+  /**
+   * Whether an object is a materialized view or belongs to one. Such objects return without rows,
+   * because rows of their sources may have been erased.
+   */
   private boolean isMaterialized(SqlObject object) {
     return saved
         .table(object.definition().owner().orElse(object.id()))
@@ -269,7 +283,10 @@ public final class Undrop {
         .isPresent();
   }
 
-  /** The tables of a view may have other columns by now. */
+  /**
+   * Refuses a returning view whose query no longer binds to the same columns. Its tables may have
+   * changed since the drop.
+   */
   private void checkViews(Collection<TableSpec> tables) {
     Schema all =
         edit.schema()
@@ -295,6 +312,11 @@ public final class Undrop {
     }
   }
 
+  /**
+   * Plans the validation of the returning tables' foreign keys, if the parent was not dropped
+   * together with the child or the rows may have to move. Also adds the keys again that a drop has
+   * <b>severed</b>: removed from a child when it dropped the parent.
+   */
   private void bringForeignKeys() {
     Schema schema = edit.schema();
     for (Table child : schema.tables()) {
@@ -336,6 +358,7 @@ public final class Undrop {
     }
   }
 
+  /** Makes writers obey a foreign key from now on, and plans the check of the existing rows. */
   private void enforce(Reference reference) {
     Part.ForeignKey key = reference.key().with(reference.key().name(), /* isValid= */ false);
 

@@ -41,6 +41,7 @@ final class UserFunctions {
       List<SqlObject> created = new ArrayList<>();
       change(editor, edit -> created.add(create(edit, create)));
       if (editor.context().setting("check_function_bodies").equals(Optional.of("on"))) {
+        // The step may have been repeated. Its last attempt is the one that was stored.
         editor
             .context()
             .schema()
@@ -74,7 +75,10 @@ final class UserFunctions {
     return "COMMENT";
   }
 
-  /** Runs a step, unless the entries of an index would no longer be those of its rows. */
+  /**
+   * Runs a step, but refuses if it changes what a function computes that an index uses. The index's
+   * entries would no longer be those of its rows.
+   */
   private static void change(Editor editor, Consumer<Edit> step) {
     editor.run(edit -> {
       Schema before = edit.schema();
@@ -99,7 +103,11 @@ final class UserFunctions {
     });
   }
 
-  /** False if a default, check or index calls only other overloads than the edge's target. */
+  /**
+   * Whether a dependency on a function is real. Stored texts name functions without their types, so
+   * the graph has an edge to every overload. Returns false if a default, check or index calls only
+   * other overloads than the edge's target.
+   */
   static boolean isReal(Edit edit, Dependency edge) {
     Schema before = edit.draft().basis();
     SqlObject target = edge.target();

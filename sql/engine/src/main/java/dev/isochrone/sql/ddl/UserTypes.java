@@ -109,7 +109,10 @@ final class UserTypes {
     create(edit, create.name(), new TypeDefinition(/* isDomain= */ false, shape));
   }
 
-  /** Refuses the types that the columns of a definition can't have. */
+  /**
+   * Refuses the types that the columns of a definition can't have. It walks nested types level by
+   * level, and limits their depth and number of fields.
+   */
   static void checkColumns(Edit edit, ObjectDefinition user) {
     List<Type> level = Lists.transform(user.columns(), SqlColumn::type);
     for (int depth = 0, count = 0; !level.isEmpty(); depth++) {
@@ -132,7 +135,11 @@ final class UserTypes {
     }
   }
 
-  /** Rows store their fields by position, so the type of a stored row must never change. */
+  /**
+   * Refuses a type that contains itself, and a table's column with the row type of a relation.
+   * Composite values store their fields by position, so their type must never change, but a
+   * relation's columns can.
+   */
   private static void checkUse(ObjectDefinition user, SqlObject type) {
     if (type.id() == user.id()) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(

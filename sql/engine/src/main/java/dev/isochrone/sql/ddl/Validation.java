@@ -30,17 +30,24 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an index or constraint valid, by checking or indexing the rows of one snapshot. If the part
- * is committed, writers obey it, and the table stays open. Otherwise the transaction closes it.
+ * Work on rows that makes an index or constraint, a <b>part</b> of a table, valid. The part is
+ * first added as not valid. This then checks or indexes the rows of one snapshot, and marks the
+ * part as valid.
  *
- * @param notNull the column that becomes {@code NOT NULL} in place of this check
+ * <p>No write may escape both the part and the snapshot. If the part is committed already, as with
+ * {@code CREATE INDEX CONCURRENTLY}, writers obey it, and the table stays open. Otherwise the
+ * transaction closes the table.
+ *
+ * @param notNull if the part is the temporary check of {@code SET NOT NULL}, the column that
+ * becomes {@code NOT NULL} in its place
  */
 record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private static final int ATTEMPTS_MAX = 10;
 
-  /** In an inverted index, a few bytes of a row can make an entry. */
+  /** Batches are smaller for an inverted index, where a few bytes of a row can make an entry. */
   private static final int INVERTED_BATCH_BYTES_MAX = 256 << 10;
 
+  /** Validates the part. After a failure outside a transaction, it removes the part again. */
   void run(Editor editor) {
     try {
       attempt(editor);
@@ -53,8 +60,9 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   }
 
   /**
-   * {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid. It
-   * also checks a valid home key, because a failover or release 0.4.0 can have left strays.
+   * Runs {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid.
+   * It also checks a valid key that gives the rows their homes, because a failover or release 0.4.0
+   * can have left rows away from their parents.
    */
   static void repeat(Editor editor, Table before, String name) {
     Table table = editor.view().current(before);
@@ -72,8 +80,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   }
 
   /**
-   * Stops the writers that don't know a part, in case the change that added it has failed to. A
-   * transaction that has used the tables can't change them at once, so it closes them instead.
+   * Stops the writers that don't know a part, in case the change that added it has failed to. It
+   * raises the revision of the table, and of a foreign key's parent, in a change that commits by
+   * itself. A transaction that has used the tables can't do that. It makes the change itself, and
+   * so closes the tables.
    */
   static void fence(Editor editor, Table table, Part part) {
     List<Table> tables = new ArrayList<>(List.of(table));
@@ -102,7 +112,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     boolean movesRows = isHomeKey(view, table, get(view));
     DomainTasks.validate(editor, new Validation(view.current(table), get(view), notNull));
     editor.run(edit -> {
-      // If another session has dropped the home key, this key has become that too late.
+      // Another session may have dropped the key that gave the homes. This key then gives them now,
+      // but the check above has not moved the rows.
       if (!movesRows && isHomeKey(edit, table, get(edit))) {
         throw gone();
       }
@@ -163,7 +174,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     }
   }
 
-  /** Decodes only the columns that the index needs. */
+  /**
+   * Fills an index within the session's transaction. It decodes only the columns that the index
+   * needs.
+   */
   private static void fillClosed(Context context, SqlTransaction transaction, Index index) {
     Table table = index.table();
     transaction.statement().renew();
@@ -187,7 +201,11 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     return isConflict(e) || (e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED && batch.size() > 1);
   }
 
-  /** Only for a statement that commits at once, because a hold ends after seconds. */
+  /**
+   * Keeps a table that has never had rows empty until the commit, which needs no pass and is
+   * cheaper than closing it. Returns whether that has worked. It is only for a statement that is
+   * its own transaction, because such a hold ends after seconds.
+   */
   private static boolean holdIfUnused(Editor editor, Table table) {
     return editor
             .transaction()
@@ -198,6 +216,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
         && editor.context().workspace().holdIfUnused(table);
   }
 
+  /**
+   * Closes the table {@code read} if the transaction has edited {@code owner}. Other writers don't
+   * know the uncommitted part, and so would not obey it.
+   */
   private static void closeIfPrivate(Editor editor, Table owner, Table read) {
     if (editor.context().workspace().definitions().isEdited(owner.spec())) {
       editor.transaction().orElseThrow().closeTable(read);
@@ -242,7 +264,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     }
   }
 
-  /** All regions must have the entries, or a failover could leave a valid index without them. */
+  /**
+   * Indexes some rows in a transaction of its own. All regions must have the entries, or a failover
+   * could leave a valid index without them.
+   */
   private static void fill(Context context, Index index, List<Key> keys, Guard guard) {
     try (var transaction =
         SqlTransaction.beginBounded(context.store(), WriteConcern.ALL, context::checkCancelled)) {
@@ -268,13 +293,15 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     }
     edit.change(table, each -> each.with(stored.with(stored.name(), /* isValid= */ true)));
     if (stored instanceof Part.Indexed index) {
-      // The store keeps older snapshots from reading a table that has changed.
+      // Mark the table of the entries as filled. That is a change of this table, so the store keeps
+      // older snapshots from reading it.
       edit.put(
           edit.schema().object(index.entries()).orElseThrow(this::gone),
           Indexes.entriesOf(edit, table, Optional.of(edit.store().now())));
     } else if (Reference.ofHomes(edit.schema(), edit.current(table))
         .filter(homes -> homes.key().number() == stored.number())
         .isPresent()) {
+      // Record from when on the rows are in the homes of their parents.
       edit.change(
           table,
           each -> each.withLocality(each.locality().map(own -> own.withTie(edit.store().now()))));
@@ -293,7 +320,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     return find(edit).orElseThrow(this::gone);
   }
 
-  /** Another session may have renamed or dropped the part. */
+  /**
+   * Finds the part in the present schema, even if another session has renamed it. Empty if it was
+   * dropped.
+   */
   private Optional<Part> find(Edit edit) {
     return edit.schema().table(table.id()).stream()
         .flatMap(current -> current.definition().parts().stream())

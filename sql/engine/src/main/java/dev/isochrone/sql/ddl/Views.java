@@ -38,7 +38,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Creates views, and finds those that depend on a table or column. */
+/**
+ * Creates views, and finds those that depend on a table or column.
+ *
+ * <p>A view stores its query as text, and a <b>use</b> for each object that it reads. A use has the
+ * columns that the view needs, and the relation's <b>width</b>: its number of columns when the view
+ * was created. So {@code *} never expands to a column that was added later.
+ */
 final class Views {
   private Views() {}
 
@@ -134,7 +140,11 @@ final class Views {
     return uses;
   }
 
-  /** The columns of a query, of which the first have other names. */
+  /**
+   * Returns the columns of a query. The first ones get the names in {@code names}.
+   *
+   * @param ifTooMany the message of the error if there are more names than columns
+   */
   static List<Type.Field> fields(PlannedQuery query, List<String> names, String ifTooMany) {
     List<ResultColumn> columns = query.resultColumns();
     if (names.size() > columns.size()) {
@@ -166,7 +176,7 @@ final class Views {
     }
   }
 
-  /** Release 0.3.0 did not store {@code COLLATE "C"}. */
+  /** Whether two types differ only in a {@code COLLATE "C"}, which release 0.3.0 did not store. */
   private static boolean isOldC(Type stored, Type next) {
     return next.rules().isAscii() && next.withoutCollation().equals(stored);
   }
@@ -253,7 +263,10 @@ final class Views {
                 .containsAll(use.getValue().columns()));
   }
 
-  /** Tells the views of a table that it loses a column that they don't use. */
+  /**
+   * Lowers the widths in a table's views before the table loses the column at this position, which
+   * none of them uses.
+   */
   static void narrow(Edit edit, Table table, int position) {
     for (View view : using(edit, table)) {
       ObjectDefinition.Query query = view.definition();

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the rows that a statement changes, and computes {@code RETURNING}. */
+/**
+ * Sees each row that a statement changes: it counts the row, checks the policies of row security,
+ * and computes {@code RETURNING}.
+ */
 final class ChangedRows {
   private final Table table;
   private final List<ValueSlot> slots;
@@ -48,12 +51,18 @@ final class ChangedRows {
     add(row, /* isConflict= */ false);
   }
 
+  /**
+   * Adds a row.
+   *
+   * @param isConflict whether {@code ON CONFLICT} has updated the row instead of inserting it
+   */
   void add(@Nullable Object[] row, boolean isConflict) {
     count++;
     verify(isConflict ? policies.replacing() : policies.written(), row);
     if (!returning.isEmpty()) {
       checks.generate(row, run.context());
       run.load(slots, row);
+      // The last slot is that of the key, which a new row lacks. It gets the flag that xmax reads.
       run.set(slots.get(slots.size() - 1), !isConflict);
 
       long uses = run.context().functions().useCount(table);
@@ -79,7 +88,10 @@ final class ChangedRows {
     }
   }
 
-  /** Makes a row the current one of a table, also if it has no key yet. */
+  /**
+   * Puts a row into the slots of its table. The slot of the key gets a value that is not null, so
+   * that the row counts as present even if it has no key yet.
+   */
   static void load(List<ValueSlot> slots, @Nullable Object[] row, Execution run) {
     run.load(slots, row);
     run.set(slots.get(slots.size() - 1), true);

@@ -15,9 +15,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next value of a counter: an addition, or the present value, as an ORM writes it when it saves
- * all columns. Others are refused, because two regions that each reset 100 to 0 would end with
- * -100.
+ * The value that {@code SET} gives a counter of a multi-master table. It must be an addition such
+ * as {@code n = n + 1}, or equal the present value, as when an ORM saves all columns. Other values
+ * are refused. Regions merge the differences, so two regions that each reset 100 to 0 would end
+ * with -100.
+ *
+ * @param counter reads the present value
  */
 record CounterAssignment(String column, Scalar counter, Scalar value, boolean isAddition)
     implements Scalar {
@@ -26,8 +29,9 @@ record CounterAssignment(String column, Scalar counter, Scalar value, boolean is
   }
 
   /**
-   * Refuses an addition to another column of a row that merges. If two writers raise 5 to 6, their
-   * values are equal, so nothing would record that one addition is lost.
+   * Refuses an addition to a column that is no counter, in a table that merges its rows. If two
+   * writers raise 5 to 6, their values are equal, so nothing would record that one addition is
+   * lost.
    */
   static void checkNoAddition(String column, ValueSlot slot, Scalar value) {
     if (value instanceof Scalar.Call && !slot.type().is(Types.JSONB) && adds(value, slot)) {
@@ -46,7 +50,8 @@ record CounterAssignment(String column, Scalar counter, Scalar value, boolean is
     } else if (value instanceof Scalar.Let let) {
       return !Scalars.readsAny(let.value(), List.of(counter)) && adds(let.body(), counter);
     } else if (Form.CASE.isOf(value)) {
-      // Results have odd positions, or the last one.
+      // The operands alternate between conditions and results, and the last one is the ELSE. Each
+      // result must add.
       return IntStream.range(0, operands.size())
           .filter(i -> i % 2 == 1 || i == operands.size() - 1)
           .allMatch(i -> adds(operands.get(i), counter));

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The default of a column. */
 record DefaultValue(Library library, Table table, int position) implements Scalar {
-  /** A scalar, with the expression of a default in its place. */
+  /**
+   * Replaces a {@code DefaultValue} by the bound expression of its default, for code that inspects
+   * expressions. A column that has no default, or is generated, gives a null constant. Other
+   * scalars stay as they are.
+   */
   static Scalar resolve(Scalar value, Context context) {
     if (!(value instanceof DefaultValue own)) {
       return value;
@@ -32,6 +36,7 @@ record DefaultValue(Library library, Table table, int position) implements Scala
     return new Defaults(library, run.context()).of(table, position);
   }
 
+  /** Any default counts as volatile, because its expression is not bound yet. */
   @Override
   public boolean isVolatile() {
     return table.columns().get(position).effectiveDefault().isPresent()

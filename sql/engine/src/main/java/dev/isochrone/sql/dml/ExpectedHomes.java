@@ -23,10 +23,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The regions of the rows that a statement names, as far as they are known without reading any.
+ * Predicts the regions of the rows that a statement names, without reading any row.
+ *
+ * <p>With homes by row, only a read shows where a row is. So a prediction assumes either that the
+ * rows are in the <b>near</b> home, the one that belongs to the region {@code here}, or that they
+ * can be in any home.
  *
  * @param here the region in which the statement would run
- * @param areRowsHere whether a search for a row's home ends in the near one
+ * @param areRowsHere whether to assume that a search for a row's home ends in the near one
  */
 record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
   ExpectedHomes(Execution run, boolean areRowsHere) {
@@ -62,7 +66,7 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     return named(table, List.of(table.nearHome(here)));
   }
 
-  /** The regions in which a row with a unique value is found. */
+  /** Returns the regions that a search for a row by a unique value asks. */
   Set<Region> searched(Table table) {
     return (table.isGlobal() || (table.isByRow() && areRowsHere)) ? near(table) : all(table);
   }
@@ -96,12 +100,15 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     return homes.isEmpty() ? all(table) : homes;
   }
 
-  /** The paths by which a scan finds a few rows. Empty if it reads whole homes. */
+  /**
+   * Returns the index paths that a scan tries first, to find a few rows. Empty if it reads whole
+   * homes.
+   */
   List<IndexPath> firstWay(TableScan scan) {
     return scan.ways(run).stream().findFirst().orElse(List.of());
   }
 
-  /** The regions of the entries of rows in some regions. */
+  /** Returns the regions that have an index's entries for the rows in the regions {@code rows}. */
   Set<Region> ofEntries(Index index, Set<Region> rows) {
     if (!index.hasEntries() || index.table().locality().isPresent()) {
       return rows;
@@ -133,8 +140,8 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
   }
 
   /**
-   * How many partitions of other regions can have so many keys. Locks and plain scans ask them in
-   * turn.
+   * Returns how many partitions of other regions can have so many keys. Locks and plain scans ask
+   * partitions in turn, so each costs a round trip.
    */
   int farPartitions(Set<Region> regions, int keys) {
     return Math.min(

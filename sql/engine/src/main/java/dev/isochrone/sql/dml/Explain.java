@@ -62,7 +62,7 @@ record Explain(Command command, boolean isAnalyze, boolean isJson) implements Co
     if (command instanceof PlannedQuery query
         && !query.scans().all().isEmpty()
         && !context.transaction().isStrong()) {
-      // The moment decides which indexes it can use.
+      // A weak read chooses its moment first, because that decides which indexes it can use.
       query.scans().announce(new Execution(context, parameters, query.slotCount()));
     }
     PlanText text = new PlanText(new Execution(context, parameters, 0));

@@ -28,9 +28,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Finds the tables and regions that a statement uses. It reads no rows. */
+/**
+ * Describes a call of a statement for the advice on localities, without reading a row. The
+ * statement's {@link Footprint} says which tables it reads and writes, and by which columns. The
+ * reasons say why it needs other regions.
+ */
 public final class Footprints {
-  /** An update of more columns is taken for an ORM's, which writes unchanged keys back. */
+  /**
+   * An update of more columns counts as changing none. It is probably from an ORM, which writes
+   * unchanged keys back.
+   */
   private static final int CHANGED_COLUMNS_MAX = 3;
 
   /** The most reads, and the most writes, of one footprint. */
@@ -94,12 +101,15 @@ public final class Footprints {
     Map<ValueSlot, Integer> groups =
         EqualColumns.groupsOf(
             plan, scans.stream().flatMap(scan -> scan.outputs().stream()).toList());
-    // The groups of two plans must differ.
+    // Columns with the same group number must be equal. The offset keeps this plan's numbers apart
+    // from those of earlier plans.
     int offset =
         reads.stream().flatMap(read -> read.groups().values().stream()).reduce(0, Math::max);
     scans.forEach(scan -> reads.add(readOf(scan, groups, offset)));
     plan.allNodes()
         .forEach(node -> {
+          // A lock that excludes others of its kind, such as FOR UPDATE, counts as an update of no
+          // column.
           if (node instanceof Lock lock && !lock.isTarget() && lock.mode().waitsFor(lock.mode())) {
             writes.add(
                 new Footprint.Write(lock.scan().table().oid(), Footprint.Verb.UPDATE, Set.of()));

@@ -28,15 +28,17 @@ import org.jspecify.annotations.Nullable;
  * An insert.
  *
  * @param source its outputs are the slots of a whole row
- * @param isReadingTarget whether the source must end before the first write
+ * @param isReadingTarget whether the statement also reads the table, so that the source must end
+ * before the first write
  */
 record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConflict> onConflict)
     implements Modification {
   private static final int FEW_ROWS_MAX = 100;
 
   /**
-   * This insert in a statement that also reads the table, and must not see what it writes. {@code
-   * ON CONFLICT} writes one row after another, so later subqueries would.
+   * Returns this insert for a statement that also reads the table, and must not see what it writes.
+   * It refuses subqueries in {@code ON CONFLICT} and in the {@code RETURNING} after it: that clause
+   * writes one row after another, so later subqueries would see the earlier rows.
    */
   Insert readingTarget(List<Scalar> returning) {
     boolean isOneRow = source instanceof Values values && values.rows().size() == 1;
@@ -92,6 +94,8 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
             });
     Iterator<@Nullable Object[]> accepted =
         Iterators.filter(Cursors.rows(source, run), row -> firing.before(null, row));
+    // If a trigger or function must see the earlier rows, each row is written before the next is
+    // computed.
     while (accepted.hasNext() && firing.isStepwise()) {
       inBatches(withHomes(Iterators.singletonIterator(accepted.next()), writer), write);
     }
@@ -107,7 +111,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     }
   }
 
-  /** {@code RETURNING} and {@code ON CONFLICT} need the homes before the rows are written. */
+  /**
+   * Gives rows their homes, batch by batch. {@code RETURNING} and {@code ON CONFLICT} need the
+   * homes before the rows are written.
+   */
   private Iterator<@Nullable Object[]> withHomes(
       Iterator<@Nullable Object[]> rows, RowWriter writer) {
     return table.locality().isEmpty()
@@ -135,7 +142,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return all;
   }
 
-  /** Reads until it knows whether the rows close the table. Then they need no locks. */
+  /**
+   * Reads ahead until it knows whether the insert makes the transaction large, and then returns all
+   * rows. If it does and so closes the table, none of the rows needs a lock.
+   */
   private Iterator<@Nullable Object[]> countAhead(
       Iterator<@Nullable Object[]> rows, Execution run) {
     List<@Nullable Object[]> first = Batches.take(rows);
@@ -150,6 +160,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return Iterators.concat(ahead.iterator(), rows);
   }
 
+  /**
+   * If these rows and their index entries exceed what the transaction can still take, lifts its
+   * limits, which closes the table or stores the locks. Returns whether it has done so.
+   */
   @CanIgnoreReturnValue
   private boolean closeIfLarge(RowSpool rows, Execution run) {
     SqlTransaction transaction = run.context().transaction();

@@ -23,12 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ON CONFLICT}.
+ * The {@code ON CONFLICT} clause of an insert. {@link Upserts} runs it.
  *
+ * @param arbiters the unique indexes in which it looks for conflicts. That is PostgreSQL's word,
+ * and unrelated to the region that decides on a unique value
  * @param isForAnyIndex whether the clause names neither keys nor a constraint
  * @param target its slots take the row that exists
  * @param excluded takes the row that was to be inserted
  * @param values one for each slot of the target; empty for {@code DO NOTHING}
+ * @param assigned the positions of the columns that {@code SET} names
  */
 record OnConflict(
     List<Index> arbiters,

@@ -26,7 +26,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out whether all that a query or write needs is in one other region. It reads no row. */
+/**
+ * Finds out whether all that a query or write needs is in one other region, its <b>only home</b>.
+ * The gateway can then forward the statement there, and pay one round trip instead of one for each
+ * lookup, lock and step of the commit. It reads no row.
+ *
+ * <p>For a table with homes by row, the plan can't tell where the rows are. The caller learns that
+ * by a search, and then asks {@code followsRowsTo}.
+ */
 public final class OnlyHome {
   private final Command command;
   private final Execution run;
@@ -47,8 +54,9 @@ public final class OnlyHome {
   }
 
   /**
-   * The home, if no row must be read to know it. Only the first table of a local statement is
-   * looked at.
+   * Returns the only home if the plan shows it without a row being read. The first table that is
+   * not global names the one candidate, so a local statement is rejected after a look at that
+   * table.
    */
   public Optional<Region> ofPlan() {
     TableScan first = Iterables.tryFind(scans, scan -> !scan.table().isGlobal()).orNull();
@@ -80,7 +88,7 @@ public final class OnlyHome {
     }
   }
 
-  /** The regions to which it would follow its rows. */
+  /** Returns the regions to which the statement would be forwarded if its rows were there. */
   public SortedSet<Region> homesOfRows() {
     ExpectedHomes homes = new ExpectedHomes(run, /* areRowsHere= */ false);
     return scans.stream()
@@ -91,7 +99,10 @@ public final class OnlyHome {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Each call of {@code nextval} that fills a column in an insert of {@code VALUES}. */
+  /**
+   * Returns each call of {@code nextval} that fills a column in an insert of {@code VALUES}, once
+   * for each row. The gateway draws these ids before it forwards the statement.
+   */
   public List<Scalar.Call> idCalls() {
     if (!(command instanceof PlannedWrite write && write.change() instanceof Insert insert)) {
       return List.of();
@@ -116,7 +127,11 @@ public final class OnlyHome {
         && write.target().table().spec().attributes().survivesRegion();
   }
 
-  /** A single get takes one round trip anyway. */
+  /**
+   * Whether the statement can be forwarded at all. It is not if it is a single get, which takes one
+   * round trip anyway, or writes a table with {@code survive = 'region'}. Its tables must be
+   * transactional and not partitioned, and the homes that it names must be known without a row.
+   */
   private boolean isCandidate() {
     return !command.isOneRead()
         && parts.stream().noneMatch(OnlyHome::mustSurvive)
@@ -136,6 +151,10 @@ public final class OnlyHome {
         && insert.table().parentPosition().isEmpty();
   }
 
+  /**
+   * Whether the statement would need no other region if it ran in {@code home}, and gains by
+   * running there.
+   */
   private boolean fits(Region home, boolean areRowsThere) {
     Store store = run.context().store();
     if (home.equals(store.region())
@@ -152,7 +171,10 @@ public final class OnlyHome {
                     || (bringsIds && need.per() == RegionNeeds.Per.SEQUENCE_BLOCK));
   }
 
-  /** The text of a statement must stay in the residency domain of its rows. */
+  /**
+   * Whether a statement on this table may be sent to a region. Its text must stay in the residency
+   * domain of its rows.
+   */
   private boolean mayTravel(TableSpec table, Region home) {
     Store store = run.context().store();
     return store.hasCopy(table)
@@ -160,7 +182,10 @@ public final class OnlyHome {
             || store.homes(table, Optional.empty()).contains(home));
   }
 
-  /** A query that only scans whole tables is left to its fragments. */
+  /**
+   * Whether a query looks rows up, and needs several round trips for that. A query that only scans
+   * whole tables is not forwarded, because its fragments run at the partitions anyway.
+   */
   private boolean isSlowLookup(List<RegionNeeds.Need> needs) {
     return needs.stream().mapToInt(RegionNeeds.Need::roundTrips).sum() > 1
         && (scans.stream().anyMatch(scan -> scan.hasKnownRowHomes() || !scan.ways(run).isEmpty())

@@ -37,9 +37,12 @@ final class PlanText {
   private final Store store;
   private final ScalarText scalars;
   private final List<String> lines = new ArrayList<>();
+  /** Predicts regions if the rows that the statement names are in this region. */
   private final ExpectedHomes near;
+  /** Predicts regions if those rows can be in any home. */
   private final ExpectedHomes anywhere;
   private final Set<TableScan> lockingGets = Sets.newIdentityHashSet();
+  /** The subqueries and common tables that are printed already. */
   private final Set<Object> shown = new HashSet<>();
 
   PlanText(Execution run) {
@@ -108,9 +111,10 @@ final class PlanText {
   }
 
   /**
-   * Where a node runs.
+   * Where a node of the plan is printed, and where it runs.
    *
-   * @param chain the fragment that it is a part of, if any
+   * @param depth its indentation
+   * @param chain the top of the fragment in which it runs at the partitions; empty at the gateway
    */
   private record Place(int depth, Optional<Node> chain) {
     static final Place TOP = new Place(0, Optional.empty());

@@ -74,7 +74,10 @@ record PlannedWrite(
     return resultOf(changed);
   }
 
-  /** A volatile function in a value, default or check must see the statement's earlier rows. */
+  /**
+   * Makes the writer write each row before the next is computed, if a value, default or check calls
+   * a volatile function that uses tables. Such a function must see the statement's earlier rows.
+   */
   void chooseSteps(Context context, RowWriter writer) {
     if (change.computed().findAny().isPresent()
         && Stream.concat(

@@ -16,15 +16,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The policies that the rows of a write must meet, or else it fails.
  *
+ * @param written for each inserted or updated row
  * @param existing for the row that {@code ON CONFLICT DO UPDATE} finds
- * @param replacing for the row that it writes
+ * @param replacing for the row that {@code ON CONFLICT DO UPDATE} writes
  */
 record PolicyChecks(
     TableScan target,
     List<Condition> written,
     List<Condition> existing,
     List<Condition> replacing) {
-  /** A statement that {@code reads} its table must also be allowed to see its rows. */
+  /**
+   * Collects the policies of a write.
+   *
+   * @param reads whether the statement uses values of its table. Its rows must then also meet the
+   * policies for {@code SELECT}
+   */
   static PolicyChecks of(Target target, Write write, boolean reads) {
     RowSecurity security = target.binding().security();
     TableScan scan = target.scan();

@@ -37,20 +37,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects the {@link RegionNeeds} of a statement's reads, locks and sequences. */
+/**
+ * Collects the {@link RegionNeeds} of a statement's reads, locks and sequences. It walks the plan,
+ * and adds a {@link Need} for each request that a run would make, with its round trips and how
+ * often it arises.
+ *
+ * <p>A <b>chain</b> is the part of a plan that runs at the partitions as a fragment, and is given
+ * by its top node.
+ */
 final class ReadNeeds {
   private final ExpectedHomes homes;
   private final Execution run;
   private final List<Need> needs;
   private final Set<Object> seen = Sets.newIdentityHashSet();
 
-  /** The nodes whose outer rows are read ahead. */
+  /**
+   * The lookups whose outer rows are read ahead, so that they ask once for each batch and not for
+   * each row.
+   */
   private final Set<Node> batched = Sets.newIdentityHashSet();
 
-  /** The regions that have named their times, as a read of several partitions needs first. */
+  /**
+   * The regions whose survey is counted already. Before a read of several partitions, a transaction
+   * asks them for their times, which takes a round trip.
+   */
   private final Set<Region> surveyed = new HashSet<>();
 
-  /** See {@link Scans#announce}. */
+  /**
+   * Whether the statement announces its scans, so that each region is surveyed before its first
+   * read. See {@link Scans#announce}.
+   */
   private boolean isAnnounced;
 
   ReadNeeds(ExpectedHomes homes, List<Need> needs) {
@@ -90,6 +106,7 @@ final class ReadNeeds {
           batched.add(ahead.prefetcher());
         }
         for (int i = 0; i < node.inputs().size(); i++) {
+          // The second input of a join or recursion runs again and again.
           boolean isRepeated = (node instanceof Join || node instanceof Recursion) && i == 1;
           add(node.inputs().get(i), isRepeated ? Per.ROW : per, chain);
         }
@@ -118,7 +135,9 @@ final class ReadNeeds {
   }
 
   /**
-   * At the partitions, a lookup is local or becomes a broadcast, unless that asks further homes.
+   * Adds the lookup of a join. At the partitions, it needs nothing if its rows are in the partition
+   * of the scanned row. Otherwise it becomes a broadcast hash table, unless building that asks
+   * further homes. In the remaining cases the gateway looks the rows up.
    */
   private void addLookup(KeyLookup lookup, Optional<Node> chain) {
     Node top = chain.filter(any -> !run.context().transaction().isValidated()).orElse(null);
@@ -155,6 +174,11 @@ final class ReadNeeds {
     }
   }
 
+  /**
+   * Adds a scan, or the reads of its index paths.
+   *
+   * @param isAtOnce whether all partitions are asked together, as a fragment does, and not in turn
+   */
   private void addScan(TableScan scan, Per per, boolean isAtOnce) {
     Set<Region> regions = homes.of(scan);
     List<IndexPath> paths = homes.firstWay(scan);
@@ -175,6 +199,8 @@ final class ReadNeeds {
       } else if (path.isSpread() || run.context().transaction().table(index.spec()).canCompute()) {
         addRanges(path, regions, 1, per);
       } else {
+        // A range of an index is spread over its buckets, unless an equality fixes the value that
+        // chooses the bucket.
         int buckets =
             (index.isKey()
                     || path.equalities().stream().filter(each -> !each.isNullTest()).count()
@@ -190,7 +216,7 @@ final class ReadNeeds {
     }
   }
 
-  /** It reads its ranges in turn. */
+  /** Adds an ordered read, which reads its ranges in turn. */
   private void addOrdered(OrderedRead read, Per per) {
     int keys = prefixes(read.path());
     addHomeSearch(read.scan(), per);
@@ -218,7 +244,10 @@ final class ReadNeeds {
     }
   }
 
-  /** Adds a read by unique values. Those that the local copy lacks take a claim, and then a row. */
+  /**
+   * Adds a read by unique values. With homes by row, a value that the local copy lacks takes two
+   * more round trips: one for its claim, and one for its row.
+   */
   private void addGet(Index index, Set<Region> regions, Per per, int keys) {
     addEntries(index, regions, 1, per, keys);
     int searches = index.table().isByRow() ? Math.min(2, keys) : 0;
@@ -260,6 +289,10 @@ final class ReadNeeds {
     return path.isWhole() && path.index().isUnique() && !path.index().isDeferrable();
   }
 
+  /**
+   * Returns how many key prefixes a path reads, such as 3 for {@code id IN (1, 2, 3)}; {@code MANY}
+   * if only a run can tell.
+   */
   private int prefixes(IndexPath path) {
     if (path.equalities().stream().noneMatch(IndexPath.Equality::isAny)) {
       return 1;

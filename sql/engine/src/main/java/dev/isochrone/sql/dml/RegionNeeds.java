@@ -16,9 +16,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The regions that a statement needs, why, and how many round trips they take at most. It follows
- * from the plan and the directory, and no row is read for it. So it must model the requests that
- * readers and writers make.
+ * The regions that a statement needs, why, and how many round trips they take at most. {@code
+ * EXPLAIN} prints them, and {@link OnlyHome} decides by them whether to forward a statement.
+ *
+ * <p>They follow from the plan and the directory, and no row is read for them. So {@link ReadNeeds}
+ * and {@link WriteNeeds} imitate the requests that readers and writers make, and must change when
+ * those do.
+ *
+ * @param here the region in which the statement runs
+ * @param hasShortCommits whether the cluster's format level allows the commits with fewer round
+ * trips
  */
 public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) {
   /** Stands for a number of rows or keys that only a run can tell. */
@@ -53,7 +60,7 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
     return at(run.context().store().region(), command, run, areRowsHere);
   }
 
-  /** The same if the statement ran in some region. */
+  /** Like {@code of}, but as if the statement ran in the region {@code here}. */
   static RegionNeeds at(Region here, Command command, Execution run, boolean areRowsHere) {
     List<Need> all = new ArrayList<>();
     List<Command> parts = command instanceof WritesInWith with ? with.parts() : List.of(command);
@@ -96,7 +103,9 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
   }
 
   /**
-   * The round trips of a commit of only this statement.
+   * The round trips of a commit of only this statement. The <b>primary</b> is the partition that
+   * decides a commit. In a commit over regions, a partition in another region, the <b>deputy</b>,
+   * must have that decision too.
    *
    * <pre>
    *   one key                        1  write

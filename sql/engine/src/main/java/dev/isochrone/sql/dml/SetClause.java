@@ -57,6 +57,8 @@ final class SetClause {
         throw e.at(assignment.value().at());
       }
     }
+    // A subquery that sets several columns runs once, in the first column that reads it. The later
+    // columns read its slot.
     subqueries.forEach((slot, subquery) -> {
       int first = Iterables.indexOf(row, value -> Scalars.readsAny(value, List.of(slot)));
       row.set(first, new Scalar.Let(slot, subquery, row.get(first)));

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 final class StatementBinder {
   private final Binding binding;
   private final List<PlannedWrite> writes = new ArrayList<>();
+  /** The writes whose returned rows the statement reads. */
   private final Set<PlannedWrite> used = Sets.newIdentityHashSet();
 
   StatementBinder(Binding binding) {
@@ -43,8 +44,8 @@ final class StatementBinder {
                 this::bindCommon,
                 write.with().hasWrites() ? Role.MAIN : Role.ALONE)
             : Queries.plan(binding, (Query) statement, this::bindCommon);
-    // A statement doesn't see what its functions write, and its stable functions don't see its
-    // writes.
+    // A statement must not see what its functions write, and its stable functions must not see its
+    // writes. WritesInWith hides them, even without writes in WITH.
     CallSite.Effect effect = binding.site().effect();
     boolean hidesWrites =
         effect == CallSite.Effect.WRITE
@@ -65,6 +66,10 @@ final class StatementBinder {
         .with(write.with(), inner, scope -> new WriteBinder(binding, scope, write, role).bind());
   }
 
+  /**
+   * Binds a write in {@code WITH}. The result is called for each mention of its name, and gives the
+   * rows that the write returns.
+   */
   private Supplier<Rows> bindCommon(Query.CommonTable table, Scope scope) {
     PlannedWrite write =
         bindWrite((Write) table.statement(), scope, QueryBinder.Writes.REFUSED, Role.IN_WITH);

@@ -98,7 +98,10 @@ record Target(Binding binding, FromBinder.Source source) {
     return binding.coercions().assigned(value, column.type(), column.name());
   }
 
-  /** In a row that merges, only counters take additions, and they take nothing else. */
+  /**
+   * Checks the value that {@code SET} gives a column of a multi-master table that merges its rows.
+   * Only counters take additions, and they take nothing else.
+   */
   Scalar mergeable(int position, Scalar value) {
     TableSpec spec = table().spec();
     SqlColumn column = table().columns().get(position);

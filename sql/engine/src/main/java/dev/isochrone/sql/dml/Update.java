@@ -85,6 +85,8 @@ record Update(
         }
       }
     }
+    // The source has left out a row that was changed after the statement began, and a nested
+    // statement has edited the table.
     if (nesting.skips() != skips
         && table.withPartitions().stream().anyMatch(writer::isEditedWithin)) {
       throw RowWriter.alreadyModified(target.table());
@@ -94,8 +96,10 @@ record Update(
   }
 
   /**
-   * Locks all rows before a function can change one, which the source would then skip without an
-   * error.
+   * Opens the rows to change. If a function or trigger can run between rows, all rows are locked
+   * first. Otherwise a function could change a later row, which the source would then skip without
+   * an error. The rows are also collected if they get other parents, so that those can be read in
+   * batches.
    */
   private Node.Cursor open(Execution run, Triggers.Firing firing, RowWriter writer) {
     boolean callsFunctions =
@@ -112,7 +116,10 @@ record Update(
         run);
   }
 
-  /** One request then finds the homes of all rows of a batch. */
+  /**
+   * Reads the new parents of a batch of rows in one request, which finds the homes of all these
+   * rows.
+   */
   private void readNewParents(List<@Nullable Object[]> batch, Execution run, RowWriter writer) {
     if (batch.size() > 1) {
       int parent = target.table().parentPosition().orElseThrow();

@@ -28,11 +28,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an {@link OnConflict} in its table, or in one partition. It finds the conflicts of
- * many rows at once where it can, and then also writes them together.
+ * One run of an {@link OnConflict} in its table, or in one partition. The result is as if each row
+ * were inserted or updated before the next.
+ *
+ * <p>Where it can, {@link BatchConflicts} finds the conflicts of a whole batch at once. The writes
+ * then wait until the end of the batch, and are sent together. If a row would have to wait for a
+ * lock, would fail, or depends on an earlier row, the batch is divided, in the end into single
+ * rows.
  */
 final class Upserts {
-  /** Fewer rows go one by one. A batch that is not plain is divided into so many parts. */
+  /**
+   * Fewer rows go one by one. A batch whose conflicts can't be found at once is divided into so
+   * many parts.
+   */
   private static final int BATCH_ROWS_MIN = 8;
 
   private static final int WAITING_BYTES_MAX = 2 << 20;
@@ -50,7 +58,10 @@ final class Upserts {
   /** The keys of the rows that the statement has written. */
   private final SeenKeys written;
 
-  /** The conflicts of the next rows, as far as they are known. */
+  /**
+   * The existing row, or none, for each of the batch's next rows. It has no elements while rows go
+   * one by one.
+   */
   private Iterator<Optional<@Nullable Object[]>> known = Collections.emptyIterator();
 
   // The writes that wait for the end of their batch.
@@ -106,7 +117,9 @@ final class Upserts {
     flush();
   }
 
-  /** False if a trigger or function could miss the writes that wait. */
+  /**
+   * Whether the writes of a batch may wait. They may not if a trigger or function could miss them.
+   */
   private boolean canBatch() {
     return conflicts.canFind()
         && !inserts.isStepwise()
@@ -163,6 +176,8 @@ final class Upserts {
     writer.homes().follow(table, existing, updated);
     changed.add(updated, /* isConflict= */ true);
     boolean isAlone = !known.hasNext() && newVersions.isEmpty();
+    // The update may change the conflicts of the later rows, which must then be looked up one by
+    // one.
     if (!isAlone && !conflicts.beforeUpdate(existing, updated, this::flush)) {
       known = Collections.emptyIterator();
     }
@@ -175,7 +190,10 @@ final class Upserts {
     updates.after(existing, updated);
   }
 
-  /** No waiting insert depends on a waiting update, so the inserts come first. */
+  /**
+   * Sends the writes that wait. No waiting insert depends on a waiting update, so the inserts come
+   * first.
+   */
   private void flush() {
     if (!newRows.isEmpty()) {
       insertNewRows();
@@ -191,8 +209,10 @@ final class Upserts {
   }
 
   /**
-   * A left-over claim names an absent row. An insert of that row can take the claim after the
-   * search for conflicts. The statement then runs again, and finds the row.
+   * Inserts the waiting rows. A deletion may have left a claim behind, which names an absent row.
+   * Another transaction can insert that row, and take the claim, after the search for conflicts.
+   * The duplicate key is then reported as a conflict of transactions, so that the statement runs
+   * again and finds the row.
    */
   private void insertNewRows() {
     try {

@@ -53,9 +53,15 @@ final class WriteBinder {
   /** The place of a write in its statement. */
   enum Role {
     ALONE,
-    /** Its {@code WITH} clause has writes, with which it shares a snapshot. */
+    /**
+     * The main part of a statement whose {@code WITH} clause has writes, with which it shares a
+     * snapshot.
+     */
     MAIN,
-    /** Only the main part knows the types of all parameters. */
+    /**
+     * A write within {@code WITH}. It reports no types of parameters, because only the main part
+     * knows them all.
+     */
     IN_WITH
   }
 
@@ -132,6 +138,7 @@ final class WriteBinder {
         binding.slotCount());
   }
 
+  /** Binds an update, or without assignments a delete. */
   private Modification update(
       FromBinder.Source from, Optional<Expr> where, List<Write.Assignment> assignments) {
     Scope scope = outer.with(from.ranges());
@@ -141,6 +148,8 @@ final class WriteBinder {
     boolean readsMore =
         role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
     List<ValueSlot> slots = target.scan().outputs();
+    // The statement reads the target if a condition or a new value uses one of its columns. A
+    // column that only keeps its value does not count.
     readsTarget |=
         Stream.<Scalar>concat(
                 found.allNodes().flatMap(node -> node.scalars().stream()),
@@ -233,7 +242,11 @@ final class WriteBinder {
     return new Project(rows.node(), slots, row(positions, given));
   }
 
-  /** Its values can use currval() of the defaults before them, and functions that return rows. */
+  /**
+   * Binds {@code VALUES} with a single row. Unlike in a longer list, its values are computed in the
+   * order of the columns, so they can use {@code currval} of the defaults before them. They can
+   * also call functions that return rows.
+   */
   private Node onlyRow(
       Write.Insert insert, List<ValueSlot> slots, List<Integer> positions, List<Expr> written) {
     Node once = new Values(List.of(), List.of(List.of()));
@@ -365,7 +378,8 @@ final class WriteBinder {
   }
 
   /**
-   * Accepts the indexes with exactly the keys of the clause, whose predicates follow from its own.
+   * Returns a test for the indexes that {@code ON CONFLICT (keys) WHERE ...} means: those with
+   * exactly these keys, whose predicates follow from the clause's condition.
    */
   private Predicate<Index> inference(Write.OnConflict clause) {
     if (clause.keys().stream().anyMatch(key -> key.isDescending() || key.areNullsFirst())) {

@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
 
 /**
  * Collects the {@link RegionNeeds} of one write: its keys, indexes, claims, foreign keys and
- * cascades.
+ * cascades. It imitates the steps of the row writer without a row, and adds a {@link Need} for
+ * each, with the round trips that the step takes at most.
  */
 final class WriteNeeds {
   private enum Kind {
@@ -41,10 +42,11 @@ final class WriteNeeds {
   }
 
   /**
-   * A change of some rows of one table.
+   * A change of some rows of one table, by the statement itself or by a cascade.
    *
-   * @param regions of the rows, before and after it
-   * @param columns the positions of those that an update may change
+   * @param regions of the rows, before and after the change
+   * @param rows how many rows it changes at most
+   * @param columns the positions of the columns that an update may change
    */
   private record Edit(
       Kind kind, Table table, Set<Region> regions, int rows, List<Integer> columns) {
@@ -61,14 +63,19 @@ final class WriteNeeds {
   private final Context context;
   private final ReadNeeds reads;
   private final List<Need> needs;
+  /** The cascades that were followed, each as its key, edit and frequency. */
   private final Set<List<Object>> cascades = new HashSet<>();
 
   /** Finds or makes the statement's own rows. */
   private Node source = Values.oneRow();
 
+  /** How often the needs arise that are being added. */
   private Per per = Per.STATEMENT;
 
-  /** {@code ON CONFLICT} looks at a unique value, and claims it, before the insert locks it. */
+  /**
+   * How many requests a new unique value takes. With {@code ON CONFLICT} these are three: that
+   * clause looks at the value and claims it, before the insert locks it.
+   */
   private int locksPerValue = 1;
 
   WriteNeeds(ExpectedHomes homes, ReadNeeds reads, List<Need> needs) {
@@ -143,6 +150,8 @@ final class WriteNeeds {
     if (clause != null) {
       per = rows > 1 ? Per.ROW : Per.STATEMENT;
       rows = 1;
+      // Whether a conflicting row must be in the regions of the new row. Otherwise it is searched
+      // for.
       boolean isBeside =
           clause.arbiters().stream()
               .allMatch(
@@ -167,7 +176,8 @@ final class WriteNeeds {
   }
 
   /**
-   * A row may move if it gets a parent that is not here, or another value that decides its home.
+   * Describes an update. A row may move to any home if it gets a parent that is not here, or
+   * another value that decides its home.
    */
   private Edit update(Table table, Set<Region> regions, int rows, List<Integer> assigned) {
     List<Integer> columns = new ArrayList<>(assigned);
@@ -212,7 +222,10 @@ final class WriteNeeds {
     }
   }
 
-  /** It claims new keys, and takes a stronger lock on a row whose unique values change. */
+  /**
+   * Adds the locks on the rows' keys. The writer claims each new key unless it is a random hidden
+   * one, and takes a stronger lock on a row whose unique values change.
+   */
   private void addKeys(Edit edit, Set<Region> regions) {
     Table table = edit.table();
     String reason = ReadNeeds.reasonOf(table);
@@ -228,6 +241,7 @@ final class WriteNeeds {
   }
 
   private void addEntries(Edit edit, Index index, Set<Region> rows) {
+    // An update removes one entry and adds another.
     int keys = edit.rows() * (edit.kind() == Kind.UPDATE ? 2 : 1);
     if (!index.isClaims()) {
       addLocks(
@@ -240,6 +254,11 @@ final class WriteNeeds {
     }
   }
 
+  /**
+   * Returns the regions that have the claims of the changed values. All strings have the table's
+   * anchor as their arbiter. An inserted id has the arbiter of its value, which is near if this
+   * region makes the id. A deletion asks no arbiter if it may leave its claims behind.
+   */
   private Set<Region> arbiters(Edit edit, Index claims) {
     Table table = edit.table();
     Index.KeyPart first = claims.keys().get(0);
@@ -281,7 +300,11 @@ final class WriteNeeds {
                 && constant.value() == null);
   }
 
-  /** A parent that is found by an entry or claim takes that entry, the row, and the entry again. */
+  /**
+   * Adds the checks that the rows' parents exist. A parent that is found by its stored key takes
+   * one request. One that is found by an index entry or claim takes three: that entry, the row, and
+   * the entry again.
+   */
   private void addParents(Edit edit, Reference key) {
     Table parent = key.parent();
     Set<Region> rows = sharesHomes(key) ? edit.regions() : homes.searched(parent);
@@ -302,6 +325,10 @@ final class WriteNeeds {
     }
   }
 
+  /**
+   * Adds the search for the children of changed or deleted parents, and the cascades to those
+   * children.
+   */
   private void addChildren(Edit edit, Reference key) {
     Table child = key.child();
     Set<Region> rows =
@@ -321,6 +348,7 @@ final class WriteNeeds {
             needs.add(
                 new Need(
                     reasonOf(key), entries, entries.size(), edit.rows() > 1 ? Per.ROW : per, 0)));
+    // If the referenced values stay, the parent only moves to another home.
     boolean isMove = !edit.affects(key.parentColumns());
     Action action = edit.kind() == Kind.DELETE ? key.key().onDelete() : key.key().onUpdate();
     if (!isMove && (action == Action.NO_ACTION || action == Action.SET_DEFAULT)) {
@@ -341,7 +369,10 @@ final class WriteNeeds {
     }
   }
 
-  /** A cascade that comes to a key again may go on for any number of rows. */
+  /**
+   * Adds a cascade. If the same cascade comes up again, the keys form a cycle that may go on for
+   * any number of rows. It is then added once more, as a need of each row.
+   */
   private void addCascade(Reference key, Edit edit) {
     Per outer = per;
     if (cascades.contains(List.<Object>of(key, edit, per))) {
@@ -366,6 +397,10 @@ final class WriteNeeds {
         && homes.store().sharesHomes(key.child().spec(), key.parent().spec());
   }
 
+  /**
+   * Adds a step that writes so many keys, and asks each far partition {@code times} times; 0 if the
+   * keys need no lock.
+   */
   private void addLocks(String reason, Set<Region> regions, int keys, int times) {
     needs.add(new Need(reason, regions, times * homes.farPartitions(regions, keys), per, keys));
   }

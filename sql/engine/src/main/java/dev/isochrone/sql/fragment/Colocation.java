@@ -18,9 +18,13 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * The partition key of the rows that a chain scans.
+ * Tells whether a join's lookup finds its rows in the partition of the scanned row, so that it can
+ * run there. For example, if {@code orders} and {@code lines} both have the partition key {@code
+ * customer_id}, a join on that column stays in one partition. It follows which value slots of a
+ * chain of operators hold the scanned row's partition key.
  *
- * @param positions in that key, for the slots that hold one of its values
+ * @param table the table that the chain scans
+ * @param positions for each slot that holds a value of the partition key, its position in that key
  */
 public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
   public static Colocation of(Node chain) {
@@ -44,7 +48,10 @@ public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
     return new Colocation(table, more);
   }
 
-  /** Whether a lookup is by the same partition key, whose rows may still have other homes. */
+  /**
+   * Whether a lookup is by the partition key of the scanned row, with no cast between padded and
+   * unpadded text. The rows that it finds may still have other homes.
+   */
   private boolean covers(KeyLookup lookup) {
     int length = table.spec().partitionKeyColumns();
     List<Scalar> prefix = prefix(lookup);

@@ -28,10 +28,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scanned row for which a fragment needs a large value. Its results might not fit a message, so
- * the gateway reads the chunks, and runs the same fragment over this row.
+ * A scanned row that a partition leaves to the gateway, because the fragment needs one of its large
+ * values. The results might not fit a message. So the gateway reads the value's chunks, and runs
+ * the same fragment over this row.
  *
- * @param skip how many of its results the partition has returned
+ * @param skip how many of the row's results the partition has returned already
  */
 record DeferredRow(RowBytes row, long skip) {
   ByteWriter write(ByteWriter out) {
@@ -42,7 +43,10 @@ record DeferredRow(RowBytes row, long skip) {
     return new DeferredRow(new RowBytes(in.bytes(), in.bytes()), in.varint());
   }
 
-  /** The output of a page, and then those for its deferred row. */
+  /**
+   * Returns the output of a page, followed by the outputs that the gateway computes for its
+   * deferred row, if it has one.
+   */
   static Iterator<Bytes> complete(Bytes output, Computation computation, Context context) {
     return Iterators.concat(
         Iterators.singletonIterator(output),
@@ -82,7 +86,10 @@ record DeferredRow(RowBytes row, long skip) {
     }
   }
 
-  /** Whole rows from the statement's snapshot, in the order in which their partition has them. */
+  /**
+   * Stands in for the partition at the gateway. It gives whole rows from the statement's snapshot,
+   * in the order in which their partition has them.
+   */
   private record AtGateway(
       Computation computation, Context context, Iterator<StoreTransaction.Row> scanned)
       implements Partition {

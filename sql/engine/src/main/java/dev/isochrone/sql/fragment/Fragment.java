@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A part of a plan, as a partition runs it. It runs in pages, each over some rows and without any
- * state from the page before. Immutable.
+ * A part of a plan, as a partition runs it: a scan with filters, projections and joins, and perhaps
+ * a {@link Reduction} such as a partial sum on top. It runs in <b>pages</b>, each over some rows
+ * and without any state from the page before. Immutable.
  */
 public final class Fragment {
   public static final String HINT = "Run the statement after SET isochrone.push_down = off.";
@@ -38,11 +39,12 @@ public final class Fragment {
   private static final int MEMORY_PER_BYTE = 3;
 
   /**
-   * The output for some rows.
+   * The output for some scanned rows.
    *
-   * @param unfinished 0 if the last row is done. Otherwise the page has ended after so many of the
-   *     rows that its joins give, and the next page begins with the same row
-   * @param unread how many rows of the last batch come after the last row of the page
+   * @param unfinished 0 if the last scanned row is done. Otherwise the page has ended after so many
+   * of the results that joins give for that row, and the next page begins with the same row
+   * @param unread how many rows the page has taken from the partition without reaching them; the
+   * next page must read them again
    */
   public record Page(Bytes output, long unfinished, int unread) {}
 

@@ -51,7 +51,10 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes what a {@link FragmentWriter} has written. */
+/**
+ * Decodes what a {@link FragmentWriter} has written. Arguments are evaluated from left to right, so
+ * their order in each constructor call is the order of the encoding.
+ */
 final class FragmentReader {
   private final ByteReader in;
 

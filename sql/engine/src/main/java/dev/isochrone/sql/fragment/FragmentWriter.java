@@ -53,11 +53,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Encodes a chain for one run. It computes all that does not depend on the scanned rows, and sends
- * the results: parameters, subqueries, and the hash tables of joins.
+ * Encodes a chain of operators above one scan as a fragment, for one run. It computes all that does
+ * not depend on the scanned rows, and sends the results: parameters, subqueries, and the hash
+ * tables of joins. {@link FragmentReader} must read in the same order.
  */
 final class FragmentWriter {
-  /** With the ranges of a call, it must fit a message. */
+  /**
+   * The largest fragment, 2.5 MiB. Together with the key ranges of a call, it must fit a message.
+   */
   static final int BYTES_MAX = 5 << 19;
 
   /** The chain can't travel in this run. */
@@ -70,8 +73,15 @@ final class FragmentWriter {
   private final Execution run;
   private final TableScan source;
   private final Colocation colocation;
+  /**
+   * The slots that the chain or its caller reads. Only their columns are decoded at the partitions.
+   */
   private final Set<ValueSlot> read;
   private final ByteWriter out = new ByteWriter(256);
+  /**
+   * The slots that the nodes written so far fill at the partitions. A scalar that reads none of
+   * them is sent as a constant.
+   */
   private final Set<ValueSlot> filled = new HashSet<>();
   private final Set<TableSpec> colocated = new LinkedHashSet<>();
 
@@ -94,8 +104,9 @@ final class FragmentWriter {
   }
 
   /**
-   * Empty if the fragment is too large, or if computing its parts fails. The plan may never need
-   * such a part, so the error is left to its ordinary run.
+   * Encodes the chain with this top. Empty if it can't travel: for example if the fragment is too
+   * large, or if computing one of its parts fails. The plan may never need such a part, so the
+   * error is left to its ordinary run.
    */
   static Optional<Computation> write(
       Node top, List<ValueSlot> outputs, long rowsMax, Execution run) {
@@ -131,6 +142,7 @@ final class FragmentWriter {
     }
     out.string(run.environment().timeZone().getId());
     ValueCodec.write(out, run.environment().transactionStart());
+    // A limit on top is not encoded. It travels beside the fragment, as rowsMax.
     boolean isReduced = Reduction.of(top).isPresent() && !(top instanceof Limit);
     flag(isReduced);
     if (top instanceof Aggregate aggregate) {
@@ -198,6 +210,10 @@ final class FragmentWriter {
         .scalar(readsStates ? Scalar.Constant.TRUE : call.filter());
   }
 
+  /**
+   * Writes the lookup of a join: as a local read if its rows are in the scanned row's partition,
+   * and else as a broadcast hash table.
+   */
   private void lookup(KeyLookup lookup) {
     Context context = run.context();
     Table table = lookup.scan().table();
@@ -219,7 +235,7 @@ final class FragmentWriter {
       return;
     }
     Set<Region> homes = lookup.scan().homes(run);
-    // Its lookups might ask fewer homes.
+    // The hash table would read homes that the lookups, made by the gateway, might not ask.
     if (lookup.hashLeavesHomes() || (homes.size() > 1 && !source.homes(run).containsAll(homes))) {
       throw new Unfit();
     }
@@ -227,8 +243,8 @@ final class FragmentWriter {
   }
 
   /**
-   * A fragment gets all rows that its region serves. An heir serves several replicas of a global
-   * row.
+   * Writes the scan of a global table, with a filter on one home. A fragment gets all rows that its
+   * region serves, and after a failover an heir serves each global row under several homes.
    */
   private void oneReplica(TableScan scan) {
     ValueSlot home = scan.outputs().get(scan.table().homePosition());

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a fragment that reads the {@link Partition} of its run. */
 sealed interface LocalRead extends Node {
-  /** The pager is the only parameter of a run. */
+  /** Reads the {@link Pager}, which a fragment's run passes as its only parameter. */
   Scalar PAGER = new Scalar.Parameter(Types.VOID, 0);
 
   private static Pager pager(Execution run) {

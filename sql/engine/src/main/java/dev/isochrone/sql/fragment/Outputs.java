@@ -45,7 +45,10 @@ public final class Outputs {
         .toBytes();
   }
 
-  /** An error can quote values, so it travels like rows, and not as a refusal. */
+  /**
+   * Encodes an error as an output. An error can quote values, so it travels like rows, and not as a
+   * refusal.
+   */
   public static Bytes of(SqlException error) {
     ByteWriter out =
         new ByteWriter()

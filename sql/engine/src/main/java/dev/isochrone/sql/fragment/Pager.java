@@ -13,8 +13,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a page when it is full: after a scanned row if possible, and else among that row's partners.
- * It also ends at a row that needs a large value, and leaves that row to the gateway.
+ * Feeds a fragment with a partition's rows for one page, and decides where that page ends.
+ *
+ * <p>A join can give one scanned row many <b>results</b>. A full page ends after a scanned row if
+ * possible. Otherwise it is <b>cut</b> among that row's results, and the next page reads the row
+ * again and skips those that were returned. A page also ends at a row that needs a large value, and
+ * <b>defers</b> that row to the gateway.
  */
 final class Pager implements Batches.Source {
   /** Batches begin with so many rows and then double, so a short page reads little in vain. */
@@ -31,6 +35,7 @@ final class Pager implements Batches.Source {
 
   private List<RowBytes> batch = List.of();
   private int batchRowsMax = FIRST_ROWS;
+  /** The position of the current row in the batch. */
   private int current = -1;
   private @Nullable DeferredRow deferred;
   private boolean hasBegun;
@@ -79,13 +84,18 @@ final class Pager implements Batches.Source {
     return batch.get(current);
   }
 
-  /** The results that belong to this page. */
+  /**
+   * Passes on the results that belong to this page: it skips those of earlier pages, and ends when
+   * the page is full.
+   */
   Node.Cursor limit(Node.Cursor all) {
     if (all instanceof Batches) {
       return all; // No row has several results.
     }
     return () -> {
       while (!isCut && deferred == null && advance(all)) {
+        // A page is cut only after it has returned a result of this row, so each page makes
+        // progress.
         isCut = results > skip && isFull.getAsBoolean();
         if (!isCut && ++results > skip) {
           return true;

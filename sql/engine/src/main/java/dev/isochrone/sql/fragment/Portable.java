@@ -13,9 +13,12 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Set;
 
-/** Tells what another node can compute, without the session and the schema. */
+/**
+ * Tells which types, functions and expressions can travel in a fragment: another node can compute
+ * them without the session and the schema.
+ */
 public final class Portable {
-  /** Their input and output need the catalog. */
+  /** The types that refer to objects. Their input and output need the catalog. */
   private static final List<Type> REFERENCES =
       List.of(
           Types.REGCLASS,
@@ -33,7 +36,10 @@ public final class Portable {
         && type.fields().stream().allMatch(field -> is(field.type()));
   }
 
-  /** Whether its name and the types of its parameters lead to it among the built-in routines. */
+  /**
+   * Whether a routine is not volatile, and another node finds it among the built-in ones by its
+   * name and the types of its parameters.
+   */
   public static boolean is(Routine routine) {
     try {
       Routine found = resolve(routine.name(), routine.parameters());

@@ -26,7 +26,7 @@ public record Reduction(Stage node) {
         : Optional.empty();
   }
 
-  /** The slots that the parts return, given those that later nodes read. */
+  /** Returns the slots that the partial results must carry, given those that later nodes read. */
   List<ValueSlot> shipped(Set<ValueSlot> needed) {
     Set<ValueSlot> read = Sets.union(needed, node.readSlots());
     return node instanceof Aggregate
@@ -34,7 +34,7 @@ public record Reduction(Stage node) {
         : node.input().outputs().stream().filter(read::contains).toList();
   }
 
-  /** The node that combines their outputs. */
+  /** Returns the node that combines the partial results. */
   Node merging(Node outputs) {
     return node instanceof Aggregate aggregate
         ? aggregate.lastPhase(outputs)

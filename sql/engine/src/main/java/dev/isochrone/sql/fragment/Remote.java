@@ -62,6 +62,10 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
     return reduction.map(each -> each.merging(outputs)).orElse(outputs).open(run);
   }
 
+  /**
+   * Returns a plan in which the gateway runs the top node, and the rest of the chain tries to
+   * travel.
+   */
   private Node shorter() {
     return input instanceof TableScan
         ? input

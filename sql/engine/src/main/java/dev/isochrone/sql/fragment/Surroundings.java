@@ -6,7 +6,10 @@ import dev.isochrone.sql.type.Styles;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** All that a fragment, or other work off its session's thread, has of the session. */
+/**
+ * The few properties of a session that a fragment has, as does other work off the session's thread.
+ * Asking it for anything else fails.
+ */
 public record Surroundings(
     ZoneId timeZone, Styles styles, Instant transactionStart, Runnable onCheck)
     implements Environment {

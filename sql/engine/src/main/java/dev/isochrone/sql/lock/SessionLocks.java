@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Knows how long a session keeps each table and advisory lock. A lock of the transaction ends with
- * that transaction or its savepoint. A lock of the session ends when it was unlocked as often as
- * locked. Not thread-safe.
+ * Takes a session's table and advisory locks, and knows how long it keeps each. A lock of the
+ * transaction ends with that transaction, or with a rollback to a savepoint before it. A lock of
+ * the session ends when it was unlocked as often as locked. Not thread-safe.
  */
 public final class SessionLocks {
   private static final int LOCKS_MAX = 20_000;
@@ -49,12 +49,17 @@ public final class SessionLocks {
   private final Budget budget;
   private final Runnable checkCancelled;
   private final Set<NamedLock> ofTransaction = new HashSet<>();
+  /**
+   * The locks of {@code ofTransaction} in the order in which they were taken. A savepoint is a
+   * length of this list.
+   */
   private final List<NamedLock> inOrder = new ArrayList<>();
   private final Multiset<NamedLock> ofSession = HashMultiset.create();
 
-  /** The last changes of {@link #ofSession}, as far as they added locks. */
+  /** The locks that were added to {@link #ofSession} since the last unlock, the newest first. */
   private final Deque<NamedLock> undoable = new ArrayDeque<>();
 
+  /** How often the session has locked or unlocked. A mark is a value of this count. */
   private long changeCount;
 
   public SessionLocks(
@@ -83,8 +88,9 @@ public final class SessionLocks {
   }
 
   /**
-   * Raises the weaker lock of DDL to EXCLUSIVE, before the transaction writes or locks rows of a
-   * table that it has changed. It then takes no row locks, so no other transaction may have any.
+   * Raises the weaker lock of DDL to EXCLUSIVE. Call it before the transaction writes or locks rows
+   * of a table that it has changed. The transaction takes no row locks in such a table, so no other
+   * transaction may have any.
    */
   public void excludeRowLocks(LockName table) {
     Predicate<LockMode> holds = mode -> isHeld(new NamedLock(table, mode));
@@ -124,8 +130,9 @@ public final class SessionLocks {
   }
 
   /**
-   * Takes all these locks for the transaction, or none. It waits for one without the others in
-   * hand, because their holders may use any order. Only after many rounds does it risk a deadlock.
+   * Takes all these locks for the transaction, or none. If one is busy, it releases the others
+   * while it waits, because their holders may lock in any order. Only after many such rounds does
+   * it keep them, and risk a deadlock.
    */
   public boolean lockAll(List<NamedLock> locks, boolean waits) {
     return lockAll(locks, busy -> waits && lockForTransaction(busy, /* waits= */ true));
@@ -250,8 +257,9 @@ public final class SessionLocks {
   }
 
   /**
-   * Takes back the session's locks after a mark, so that statements can run again. Returns false,
-   * and does nothing, if they have released a lock, which others may have by now.
+   * Takes back the locks that the session has taken since a mark, so that its statements can run
+   * again. Returns false, and does nothing, if the statements have released a lock, which another
+   * session may have by now.
    */
   public boolean undoSince(long mark) {
     if (changeCount - mark > undoable.size()) {

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Groups rows. Without keys, it returns one row even for no input. It can work in phases, between
- * which the slots of its calls hold their states.
+ * Groups rows. Without keys, it returns one row even for no input.
+ *
+ * <p>It can work in phases: a first phase aggregates a part of the rows, such as a partition's, and
+ * a last phase merges those parts. Between phases, the slot of each call holds its state, such as a
+ * sum and a count for {@code avg}, instead of its result.
  *
  * @param dependents values that the keys determine; those of a group's first row stand for all
  * @param outputs for the keys, the dependents and the calls

@@ -46,8 +46,8 @@ public record AggregateCall(
   }
 
   /**
-   * The call for one group. With an order or {@code DISTINCT}, it sorts its rows, so a call has
-   * only one such state at a time.
+   * The progress of this call for one group. With an order or {@code DISTINCT}, it collects and
+   * sorts the group's rows first, so a call may have only one such state at a time.
    */
   final class State {
     private final Execution run;
@@ -84,6 +84,8 @@ public record AggregateCall(
 
     /** Adds a row of a batch that has passed the filter. The call must be mergeable. */
     void add(Vector[] arguments, int row) {
+      // Numbers that fit a long are added without an object for each value. A call without
+      // arguments, count(*), ignores the number.
       boolean isAdded =
           arguments.length == 0
               ? accumulator.tryAdd(0, 0)

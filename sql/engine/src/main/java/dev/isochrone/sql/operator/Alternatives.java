@@ -9,7 +9,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The partners of a join by {@code OR}. Each input finds those of one branch, by its own index or
+ * The inner side of a join whose condition is an {@code OR}, such as {@code a.x = b.x OR a.y =
+ * b.y}. Each input finds the matching rows for one branch of the {@code OR}, by its own index or
  * hash table, and leaves out those of the earlier branches. All inputs fill the same slots.
  */
 public record Alternatives(List<Node> inputs) implements Node {
