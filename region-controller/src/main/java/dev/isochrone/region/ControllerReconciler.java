@@ -37,11 +37,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically moves the directories towards their desired state. It binds the controller's id to
- * its disk and the disk to the cluster, refreshes the copy of the global directory if this
- * controller has no vote, and executes {@link ReconcileSteps} and {@link
- * dev.isochrone.region.nodes.Upkeep} if it leads the region. Not thread-safe. It starts no new step
- * while the previous one is running.
+ * A controller's periodic housekeeping. Each call of {@code reconcile} is one round, which:
+ *
+ * <ul>
+ * <li>registers this controller's disk in the global directory, and notes the cluster's id on the
+ * disk;
+ * <li>fetches a copy (a "mirror") of the global directory, if this controller has no vote in it;
+ * <li>asks whether the global directory has gone back in time, if there is a sign of that;
+ * <li>proposes the next of the {@link ReconcileSteps} or else of {@link
+ * dev.isochrone.region.nodes.Upkeep}, if this controller leads its region.
+ * </ul>
+ *
+ * <p>Not thread-safe. Each kind of call keeps its future in a field, and is not started again while
+ * that future is running.
  */
 final class ControllerReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerReconciler.class);
@@ -64,7 +72,7 @@ final class ControllerReconciler {
   private int rounds;
   private int questions;
 
-  // These two leave out the regions that were removed.
+  // These two fields are replaced when a region is removed, so that they leave out its controllers.
   private RegionControllerConfig config;
   private LaterDisk laterDisk;
 
@@ -81,7 +89,7 @@ final class ControllerReconciler {
   private CompletableFuture<?> mirroring = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> confirming = CompletableFuture.completedFuture(null);
 
-  /** Whether the last copy of the global directory was older than the one before. */
+  /** Whether the voters last sent an older global directory than this controller already had. */
   private volatile boolean isCopyOlder;
 
   /** The last logged result of each kind of step; written by any thread. */
@@ -147,8 +155,9 @@ final class ControllerReconciler {
   }
 
   /**
-   * Stops calling removed regions. A voter that may have been removed itself asks the others,
-   * because the Raft group no longer tells it anything.
+   * Stops calling the controllers of removed regions, and finds out whether this controller's own
+   * region was removed. The Raft group no longer tells a removed voter anything. So a voter asks
+   * the other controllers while its region is departing, or while it knows no leader.
    */
   private void followRemovals() {
     GlobalDirectoryState global = globalDirectory.state();
@@ -168,7 +177,11 @@ final class ControllerReconciler {
     }
   }
 
-  /** Takes turns, because a controller that answers may have been removed, too. */
+  /**
+   * Asks one other controller for its global directory, and takes the copy only if it says that
+   * this region was removed. Each call asks the next controller, because a controller that answers
+   * may have been removed too, and have an outdated copy.
+   */
   private void askNextController(ClusterId cluster) {
     List<MemberEndpoint> others = roster.others();
     if (!others.isEmpty()) {
@@ -213,8 +226,9 @@ final class ControllerReconciler {
   }
 
   /**
-   * Asks the leader of the global directory whether that has gone back in time, if a server has a
-   * newer one than this controller, or this controller a newer one than the voters.
+   * Asks the leader whether the global directory has gone back in time, and gives the answer to the
+   * {@link RevertGuard}. It asks only if there is a sign of that: a server has a newer directory
+   * than this controller, or this controller has a newer one than the voters.
    */
   private CompletableFuture<?> confirmNewestVersion() {
     GlobalDirectoryState global = globalDirectory.state();
@@ -231,8 +245,12 @@ final class ControllerReconciler {
   }
 
   /**
-   * Registers this controller's disk in the global directory. Only then is the disk bound to the
-   * cluster, because a bound disk of an earlier release counts as accepted.
+   * Registers this controller's disk in the global directory, and afterwards notes the cluster's id
+   * on the disk. The order matters: earlier releases stored only the cluster's id, so a disk with
+   * that id counts as accepted by the cluster.
+   *
+   * @throws RefusedException if the directory has another disk under this name, or a later disk has
+   * replaced this one
    */
   private void bind() throws RefusedException {
     GlobalDirectoryState global = globalDirectory.state();
@@ -242,6 +260,7 @@ final class ControllerReconciler {
       replaced = laterDisk.find();
     }
     if (global.cluster().isEmpty()) {
+      // A disk that replaces a lost one has no directory yet, and registers itself all the same.
       if (!isFirstDisk && binding.isDone()) { // Only then the voters' leader lets it join.
         binding = voters.submit(self).thenAccept(outcome -> log(self.getClass(), outcome));
       }
@@ -287,6 +306,7 @@ final class ControllerReconciler {
     take(command.getClass(), voters.submit(command));
   }
 
+  /** Makes a proposal the running step, and reports its outcome to the stalls and the log. */
   private void take(Class<?> kind, CompletableFuture<? extends Outcome<?>> answer) {
     String work = "the step %s of %s".formatted(kind.getSimpleName(), region);
     step =

@@ -73,8 +73,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A region controller: connects the features to the directories and to the network. Several
- * controllers may run in one process.
+ * A running controller. This class only wires the parts together: it opens both directories,
+ * creates the drivers of long operations and the gRPC services, and runs the drivers periodically.
+ * Several controllers may run in one process.
  */
 public final class RegionController implements AutoCloseable {
   private static final int CLUSTER_ID_BYTES = 16;
@@ -298,7 +299,10 @@ public final class RegionController implements AutoCloseable {
         });
   }
 
-  /** What fails is tried again in the next round. */
+  /**
+   * Removes the dropped tables that have been kept long enough for an undrop. A purge that fails is
+   * tried again in the next round.
+   */
   private void purgeDroppedTables() {
     if (controlPlane.isGlobalLeader()) {
       new DropWindows(controlPlane.global())

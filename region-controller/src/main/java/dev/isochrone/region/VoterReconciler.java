@@ -56,10 +56,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the Raft groups of both directories alive. The group alone says who votes, and a restore
- * founds a new group, so that the lost voters can never win an election in it. This class surveys
- * the other controllers, follows restored directories, gives out votes while it leads, and restores
- * a directory that has lost its majority.
+ * Keeps the Raft groups of the global directory and of the region directory working while
+ * controllers come and go. It regularly takes a {@link Survey}: it asks all other controllers for
+ * their <b>seats</b>, their places in these groups. Then it:
+ *
+ * <ul>
+ * <li>moves to the new group if another controller has restored a directory;
+ * <li>restores a directory that has lost its majority, by itself or on an operator's order;
+ * <li>changes the members of each group that this controller leads, for example to replace a lost
+ * disk.
+ * </ul>
+ *
+ * <p>Only a group's own list of members says who votes. A restore founds a new group, the next
+ * {@link Generation}, so that the lost voters can never win an election in it.
  *
  * <p>{@link #reconcile} runs on one thread, which it may block for seconds. The other methods are
  * thread-safe and never block.
@@ -67,10 +76,16 @@ import org.slf4j.LoggerFactory;
 final class VoterReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
 
-  /** How many surveys may fail to explain why the member of the global directory stopped. */
+  /**
+   * After this many surveys that don't explain why its member of the global directory has stopped,
+   * the controller fails.
+   */
   private static final int STOPPED_SURVEYS_MAX = 3;
 
-  /** Servers that start together are without a majority for this many election timeouts. */
+  /**
+   * A missing majority is reported only after this many election timeouts, because servers that
+   * start together lack one for a while.
+   */
   private static final int ELECTIONS_UNTIL_REPORTED = 5;
 
   private final RegionControllerConfig config;
@@ -229,7 +244,11 @@ final class VoterReconciler {
                 describe(Optional.of(region), survey.of(region), regionRestore));
   }
 
-  /** A member that has stopped counts as failed, unless a survey confirms that its vote ended. */
+  /**
+   * Finds out why Ratis has stopped this controller's member of the global directory, if it has. If
+   * the group has taken the vote away, the controller waits to be admitted again. Otherwise the
+   * stop counts as a failure after a few surveys, unless this controller's region was removed.
+   */
   private void explainStop() throws IOException {
     Optional<Throwable> cause = globalSeat.stopped();
     if (cause.isEmpty()) {
@@ -244,6 +263,11 @@ final class VoterReconciler {
     }
   }
 
+  /**
+   * As the leader of the global directory, takes the next step towards the members that the group
+   * should have. The configuration names them until the cluster exists and its format level lets
+   * votes move. From then on the {@link VoterPlan} chooses them.
+   */
   private void giveVotes(GlobalDirectoryState global) throws IOException {
     roster.learn(global);
     Map<NodeId, Region> staying = roster.staying();
@@ -266,8 +290,10 @@ final class VoterReconciler {
   }
 
   /**
-   * Whether an empty disk of this controller would found the present group again without asking any
-   * other. Such a group must never get another member, which would take that disk for this one.
+   * Whether this is the cluster's only configured voter, and still alone in the first generation of
+   * the group. With an empty disk, it would found that group again without asking another
+   * controller, and any other member would take the empty disk for the present one. So the
+   * controller must found a new generation before it shares its vote.
    */
   private boolean isLoneFounder() {
     return config.voters().equals(List.of(config.self()))
@@ -276,6 +302,12 @@ final class VoterReconciler {
         && globalSeat.directory().group().members().size() == 1;
   }
 
+  /**
+   * The controllers that shall vote, with their Raft endpoints. The candidates are the present
+   * members and the controllers that were ready to vote in the last survey.
+   *
+   * @param staying the controllers of the regions that were not removed
+   */
   private Map<NodeId, Endpoint> planVoters(
       GlobalDirectoryState global, Map<NodeId, Region> staying) {
     Group<?> group = globalSeat.directory().group();

@@ -14,7 +14,10 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
 
-/** A change of subjects. Controllers of the first release can't read it. */
+/**
+ * Creates or erases a subject, a set of rows with an encryption key of their own. Controllers of
+ * the first release can't read this command.
+ */
 public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
@@ -58,7 +61,11 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
     return result(state, state.subjects().add(subject));
   }
 
-  /** Refuses subjects in derived tables, and during an upgrade wherever 0.3.0 does. */
+  /**
+   * Refuses a subject in a table whose rows follow from other tables, such as an index. During an
+   * upgrade from 0.3.0, it also refuses tables with indexes, foreign keys or views, as that release
+   * does.
+   */
   static Optional<Refusal> checkTable(GlobalDirectoryState state, TableSpec table) {
     return state
         .sqlTables()
@@ -66,6 +73,10 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
             table, "a subject", FormatFeature.CASCADING_ERASURES.isOn(state.formatLevel()));
   }
 
+  /**
+   * Whether another table in use has the same first id, as a restored copy does. Subjects name a
+   * table by its first id, so they would cover both tables.
+   */
   private static boolean isCopy(TableSpec other, TableSpec table) {
     return other.firstId() == table.firstId()
         && other.id() != table.id()

@@ -157,8 +157,8 @@ public record FoundingFile(
   }
 
   /**
-   * Why no cluster may be created with these regions; empty if it may. Removals can leave any
-   * regions.
+   * Why no cluster may be created with these regions; empty if it may. Only a new cluster must pass
+   * this check, because removals can leave a running cluster with any set of regions.
    */
   public Optional<String> checkNewCluster() {
     List<RegionPart> first =

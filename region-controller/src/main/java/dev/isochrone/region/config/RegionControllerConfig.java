@@ -50,8 +50,9 @@ public record RegionControllerConfig(
     Optional<TlsConfig> tls) {
 
   /**
-   * Twice the election timeouts of partitions, for round trips around the world. No more, because
-   * failovers and region leases wait for an election, which can take three timeouts.
+   * The default Raft settings. The election timeouts are twice those of partitions, to allow for
+   * round trips around the world. They are no longer than that, because failovers and region leases
+   * wait for an election, which can take three timeouts.
    */
   public static final GroupConfig GROUP =
       new GroupConfig(
@@ -141,8 +142,8 @@ public record RegionControllerConfig(
   }
 
   /**
-   * How long an empty disk waits before it replaces that of a controller, which may only not be
-   * mounted: a minute by default.
+   * How long a controller with an empty disk waits before it gives up its former disk, which may
+   * only not be mounted yet: a minute by default.
    */
   public Duration lostAfter() {
     return group.electionTimeoutMax().multipliedBy(ELECTIONS_UNTIL_LOST);

@@ -37,8 +37,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and changes the directories for all features, after the checks that every request needs.
- * Thread-safe.
+ * The access of all features to the two directories. The <b>global directory</b> has the regions,
+ * tables and homes of the cluster. The <b>region directory</b> has the nodes and partitions of this
+ * controller's region.
+ *
+ * <p>A request to change the global directory passes these checks: it names this cluster, the
+ * format level supports its command, the directory stays small enough ({@link SizeLimit}), and the
+ * directory has not gone back in time ({@link RevertGuard}). Thread-safe.
  */
 public final class ControlPlane {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
@@ -156,7 +161,10 @@ public final class ControlPlane {
     return refusal.<Outcome<DirectoryView>>map(Outcome::refused).orElseGet(this::view);
   }
 
-  /** Every node asks every few seconds, and a view takes as long as the directory is large. */
+  /**
+   * Returns the view of the present states, and reuses the last view if they are the same objects.
+   * Every node asks every few seconds, and the time to build a view grows with the directory.
+   */
   @SuppressWarnings("ReferenceEquality") // So does comparing two states.
   private Outcome<DirectoryView> view() {
     GlobalDirectoryState global = globalDirectory.state();
@@ -191,7 +199,8 @@ public final class ControlPlane {
    * may just lag behind.
    */
   public Optional<Refusal> checkRegionReverted() {
-    // Read first: a publication follows its change of the region's directory.
+    // Read the global directory first. A region publishes a change only after it has made it, so
+    // the region directory that is read next must have all that is published.
     GlobalDirectoryState global = globalDirectory.state();
     return regionDirectory.isLeader()
         ? regionDirectory.state().checkPublished(global)
@@ -211,7 +220,8 @@ public final class ControlPlane {
   }
 
   /**
-   * Creates a table.
+   * Creates a table, unless the directory has gone back in time and lacks a table that the caller
+   * knows. It would give that table's id to the new one.
    *
    * @param lastTableId the greatest table id that the caller knows
    */
@@ -232,13 +242,17 @@ public final class ControlPlane {
     } else if (command.checkSupported(global()).isEmpty()) {
       return submit(command);
     }
-    // This controller's state may be old.
+    // This controller may only have missed a rise of the format level, so check again with
+    // everything that is committed.
     return then(
         revertGuard.confirm(),
         state -> unless(command.checkSupported(state), () -> submit(command)));
   }
 
-  /** Changes the global directory on behalf of another controller. */
+  /**
+   * Changes the global directory on behalf of a driver or another controller. Unlike {@code
+   * change}, it checks neither the cluster nor the format level.
+   */
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
     int before = global().homes().versions().current();
     return sizeLimit
@@ -249,6 +263,7 @@ public final class ControlPlane {
         });
   }
 
+  /** Adds the time to a command that changes tables, so that the history of tables records it. */
   private GlobalDirectoryCommand withTime(GlobalDirectoryCommand command) {
     Optional<HlcTimestamp> at = command.changesTablesAt(HlcTimestamp.of(clock.millis(), 0));
     return at.isPresent() && FormatFeature.TABLE_HISTORY.isOn(global().formatLevel())
@@ -256,7 +271,10 @@ public final class ControlPlane {
         : command;
   }
 
-  /** Drills kill servers at these lines. */
+  /**
+   * Logs the changes of homes that are newer than a home version. Drills wait for these log lines
+   * to kill servers.
+   */
   private static void logHomeChanges(int after, GlobalDirectoryState state) {
     for (HomeChange change : state.homes().history()) {
       if (change.version() > after) {
@@ -283,7 +301,10 @@ public final class ControlPlane {
     return revertGuard.confirm();
   }
 
-  /** Continues with the directory that has everything that is committed. Only the leader does. */
+  /**
+   * Runs a request with a global directory that has everything that is committed. Refused unless
+   * this controller leads the global directory.
+   */
   public <T> CompletableFuture<Outcome<T>> withConfirmed(
       ClusterId cluster, Function<GlobalDirectoryState, CompletableFuture<Outcome<T>>> request) {
     return then(confirm(cluster, DirectoryVersion.UNKNOWN), request);

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Records the disk of each other controller, and refuses a known controller that has another disk.
- * Thread-safe; never blocks.
+ * Notes which disk each other controller has, and refuses a known controller that comes with
+ * another disk. A controller with a new disk has forgotten its Raft votes, so it must not pass for
+ * the former member. Thread-safe; never blocks.
  *
  * @param clusterName the configured name of the cluster
  * @param self this controller
@@ -55,7 +56,9 @@ public record ControllerRegistry(
     Optional<ClusterId> cluster =
         disk.cluster().or(() -> state.cluster().map(Directory.Cluster::id));
     if (cluster.isPresent() && !controllers.contains(other.controller())) {
-      // A later disk, whose name the global directory assigns. The first release kept no notes.
+      // The name is not a configured one, so it is that of a later disk, such as eu-west-a-disk2.
+      // The global directory assigns such names, and nothing is noted here. The first release kept
+      // no notes.
       return done(cluster);
     }
     return disk.members()

@@ -23,13 +23,14 @@ public interface DepartureCalls {
   CompletableFuture<List<NodeStatus>> survey(Directory directory);
 
   /**
-   * The same of some nodes, which may leave out row counts, and all but one partition of each log.
+   * Like {@code survey}, but asks only some nodes, and for a smaller status: a node may leave out
+   * row counts, and report only one partition of each log.
    */
   CompletableFuture<List<NodeStatus>> sample(Directory directory, Predicate<NodeId> isAsked);
 
   /**
-   * Flushes a partition for the directory's pending departures. Returns why that failed, or else
-   * empty.
+   * Asks a partition's leader whether it is flushed: its log has the directory's pending
+   * departures, and all peers have applied its outbox. Returns why it is not, or else empty.
    */
   CompletableFuture<Optional<String>> flush(Directory directory, OriginPartition partition);
 

@@ -14,13 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of long operations. In each round, the leader of the global directory surveys the nodes
- * for each open operation, and then proposes its next command or names its obstacle. Thread-safe;
- * never blocks.
+ * The base class of the loops that drive long operations, such as a relocation or the removal of a
+ * region. An operation records its stage in the global directory. In each round, the leader of that
+ * directory makes an <b>attempt</b> for each open operation: it asks the nodes how far they are,
+ * and then either proposes the command for the next stage, or notes an <b>obstacle</b>, a text that
+ * says what the operation waits for. Thread-safe; never blocks.
  *
- * <p>An operation has one attempt at a time. Exceptions, refused commands and attempts that hang go
- * to {@code Stalls}; an obstacle is no failure. A new leader continues from the directory alone, so
- * a command must do no harm if it comes late or twice.
+ * <p>An operation has one attempt at a time. Exceptions, refused commands and attempts that hang
+ * are reported to {@code Stalls}; an obstacle is no failure. A new leader continues from the
+ * directory alone, so a command must do no harm if it comes late or twice.
  */
 public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
   private final Logger log = LoggerFactory.getLogger(getClass());
@@ -42,7 +44,12 @@ public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
   /** Calls {@link #attempt} for each operation that is due. */
   protected abstract void attemptAll(GlobalDirectoryState state);
 
-  /** Starts a survey, which decides on a command or on {@link #waitFor}, and acts on that. */
+  /**
+   * Starts an attempt, unless the last one with this name is still running.
+   *
+   * @param name names the operation in logs and stalls
+   * @param survey finds the command to propose, or returns the result of {@link #waitFor}
+   */
   protected final void attempt(String name, Supplier<CompletableFuture<Outcome<C>>> survey) {
     controlPlane.stalls().start(name, () -> survey.get().thenCompose(next -> act(name, next)));
   }
@@ -53,6 +60,7 @@ public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
 
   protected void onCommitted(C command) {}
 
+  /** The result of an attempt that has nothing to propose yet, and the reason for people. */
   protected static <T> Outcome<T> waitFor(String obstacle) {
     return Outcome.refused(Refusal.of(RefusalCode.NOT_READY, obstacle));
   }

@@ -19,12 +19,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses changes of the global directory while a server of the cluster has a newer one than the
- * controllers. The directory has gone back in time then: a controller started with an older copy of
- * its disk, and formed a majority that lacks acknowledged changes. A new table would get the id of
- * a lost one, and with it the rows of that table.
+ * controllers. The directory has then <b>reverted</b>, or gone back in time: a controller started
+ * with an older copy of its disk, and formed a majority that lacks acknowledged changes. A new
+ * table would get the id of a lost one, and with it the rows of that table.
  *
- * <p>A controller may also be older because it lags behind the others. So the versions are compared
- * in the log, after everything that was committed before. Thread-safe; never blocks.
+ * <p>A controller may also have an older directory only because it lags behind the others. To tell
+ * the two cases apart, {@code confirm} sends a command without effect through the log, and compares
+ * the state after that command, which has everything that was committed before. Thread-safe; never
+ * blocks.
  */
 public final class RevertGuard {
   private static final Logger LOG = LoggerFactory.getLogger(RevertGuard.class);
@@ -96,7 +98,7 @@ public final class RevertGuard {
           Refusal.later(
               RefusalCode.NOT_READY, "this controller has no directory yet", RETRY_DELAY));
     }
-    // Without effect, because the cluster exists.
+    // Init changes nothing in an existing cluster. It only serves to pass through the log.
     return directory
         .propose(new GlobalDirectoryCommand.Init(cluster.get(), List.of()))
         .thenApply(outcome -> outcome.flatMap(state -> compare(state, required)));

@@ -58,7 +58,11 @@ final class SizeLimit {
         .whenComplete((outcome, failure) -> pendingBytes.addAndGet(-growth));
   }
 
-  /** The history has its own bound, and must not keep a drop from making room. */
+  /**
+   * The encoded size of a state, without the history of tables. That history has its own bound. It
+   * also records the definition of a dropped table, so a drop would make no room if the history
+   * counted.
+   */
   private int sizeOf(GlobalDirectoryState state) {
     return codec.encode(state.core()).length()
         + annexBytes.apply(state)

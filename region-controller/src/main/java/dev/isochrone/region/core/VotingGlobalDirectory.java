@@ -14,14 +14,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The global directory of a controller. It is replicated while the controller votes, and otherwise
- * a copy of a voter's.
+ * The global directory as one controller has it. While the controller votes, it is a member of the
+ * directory's Raft group, and reads that member's state. Otherwise it has a copy from a voter, and
+ * sends the callers of {@code propose} to a voter.
  */
 public final class VotingGlobalDirectory implements GlobalDirectory {
   private final ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group;
   private final Supplier<Optional<MemberEndpoint>> voter;
 
-  /** Outlasts a membership, so that the state never goes back. */
+  /**
+   * The newest state that this controller has seen. It stays when the controller leaves or joins
+   * the group, so that the state never goes back.
+   */
   private final AtomicReference<GlobalDirectoryState> newest =
       new AtomicReference<>(GlobalDirectoryState.EMPTY);
 
@@ -42,7 +46,10 @@ public final class VotingGlobalDirectory implements GlobalDirectory {
     return group;
   }
 
-  /** A leader returns the state that commands apply to, even if its log went back in time. */
+  /**
+   * The newest state that this controller has seen. A leader returns the state of its own log
+   * instead, even if that went back in time, because commands apply to that state.
+   */
   @Override
   public GlobalDirectoryState state() {
     boolean isLeader = group.isLeader();
@@ -67,7 +74,8 @@ public final class VotingGlobalDirectory implements GlobalDirectory {
   }
 
   private static GlobalDirectoryState newer(GlobalDirectoryState own, GlobalDirectoryState other) {
-    // Before the cluster exists, its format level changes without a version.
+    // Before the cluster exists, the version stays 0 even if the format level changes. So any state
+    // replaces one with version 0.
     return own.version() < other.version() || own.version() == 0 ? other : own;
   }
 

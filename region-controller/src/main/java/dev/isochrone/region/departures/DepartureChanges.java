@@ -26,14 +26,27 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Applies the commands that remove regions. A region stops taking writes, and its rows get new
- * homes once all other regions have the same versions of them. Pure.
+ * Applies the commands that remove regions from the cluster. Pure. A <b>departure</b> has two
+ * steps:
  *
- * <p>A departure begins only if all pending ones can end, and {@code Overlaps} refuses what could
- * change that.
+ * <ol>
+ * <li>{@code begin} records the region as leaving, or as lost ({@code Departure.isSealed}) if it is
+ * gone for good. The region takes no more writes. Regions that will store its rows but lack them
+ * become <b>learners</b>: they get the rows, and serve none yet.
+ * <li>{@code end} follows once all other regions have the same versions of the region's rows. It
+ * removes the region, and gives the rows new homes ({@link HomeSuccession}).
+ * </ol>
+ *
+ * <p>A departure begins only if all pending ones can end, for example because every table has an
+ * heir. Until the end, {@code Overlaps} refuses the operations that could change that.
  */
 record DepartureChanges(GlobalDirectoryState state) {
 
+  /**
+   * Begins a departure, or declares a leaving region lost. It builds the next state first, and then
+   * checks that state. A region that has not placed its partitions has no rows, and is removed at
+   * once.
+   */
   CommandResult<GlobalDirectoryState> begin(BeginDeparture begin) {
     Departure departure = begin.departure();
     Region region = departure.region();
@@ -64,8 +77,9 @@ record DepartureChanges(GlobalDirectoryState state) {
                   CommitChanges.interruptAll(next);
                   LostDomains.removeFrom(next);
                   if (state.openRelocation().isPresent()) {
-                    // Learners must not forget what they get now. They hear of this version
-                    // first.
+                    // The interrupted relocation makes regions forget rows, but learners must keep
+                    // the rows that they get now. A partition refuses to forget by an older home
+                    // version, and learners hear of this new one before they get rows.
                     next.homes = next.homes.withNextVersion();
                     next.relocation = next.relocation.map(RelocationRecord::interrupted);
                   }
@@ -86,9 +100,10 @@ record DepartureChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * If the last region that is not failed over is lost, no region is left to take late writes, so
-   * the others' failovers could never end. They end now: the next homes wait for all writes, as
-   * after a move.
+   * The moved homes once a departure has begun. They change in one case: the region is lost, and
+   * all remaining regions are failed over. No region is then left to take the late writes of these
+   * regions, so their failovers could never end. They end now, and the next homes wait for all
+   * writes, as after a move.
    */
   private MovedHomes homesWithout(Departure departure) {
     List<Region> remaining =
@@ -103,6 +118,10 @@ record DepartureChanges(GlobalDirectoryState state) {
         : state.homes();
   }
 
+  /**
+   * Removes the regions. Changes nothing unless exactly these departures are pending, because the
+   * partitions were flushed only for them.
+   */
   CommandResult<GlobalDirectoryState> end(List<Departure> departures) {
     boolean isCurrent = !departures.isEmpty() && departures.equals(state.departures().pending());
     if (!isCurrent) {
@@ -119,7 +138,10 @@ record DepartureChanges(GlobalDirectoryState state) {
             .with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ true)));
   }
 
-  /** A cut needs its heirs, and the failed region's entry. */
+  /**
+   * Refuses while the heirs of a failover still revert transactions. That work needs the heirs and
+   * the failed region's entry in the directory, so no region may be removed meanwhile.
+   */
   private Optional<Refusal> checkNoCut() {
     return state.homes().versions().openCuts().stream()
         .findFirst()
@@ -131,11 +153,13 @@ record DepartureChanges(GlobalDirectoryState state) {
                     + " still revert its last transactions; see 'isochrone status'"));
   }
 
+  /** The same version with a plan of copies that names the learners of the pending departures. */
   private GlobalDirectoryState withLearners() {
     CopyPlan plan = CopyPlan.duringDepartures(state.directory(), state.departures()::preferredHeir);
     return state.with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ false));
   }
 
+  /** Refuses a departure after which the cluster could not work. The state has it already. */
   private Optional<Refusal> checkCluster(BeginDeparture begin) {
     Region region = begin.departure().region();
     List<Region> remaining =
@@ -178,7 +202,10 @@ record DepartureChanges(GlobalDirectoryState state) {
     return Optional.empty();
   }
 
-  /** A dropped table that is kept must not hold the departure up. */
+  /**
+   * Purges the dropped tables that are kept for an undrop, but have no heir for the region's rows.
+   * Such a table must not hold the departure up.
+   */
   private DepartureChanges withoutStrandedDrops(Region region) {
     return new DepartureChanges(
         state.copy(next -> {
@@ -223,6 +250,11 @@ record DepartureChanges(GlobalDirectoryState state) {
         || FormatFeature.LOSS_ENDS_FAILOVERS.isOn(state.formatLevel());
   }
 
+  /**
+   * Takes the regions out of the draft: out of the tables' home rules, the residency domains and
+   * the moved homes. A rule by region column can't be rewritten, because the rows themselves name
+   * the region. For such a table, the departure's record keeps the heir.
+   */
   private void remove(List<Departure> ending, GlobalDraft next) {
     Directory directory = state.directory();
     HomeSuccession succession = new HomeSuccession(state, ending);
@@ -249,7 +281,8 @@ record DepartureChanges(GlobalDirectoryState state) {
       }
     }
     next.homes = succession.homes();
-    // A client may have a view from the region whose version counts unpublished changes.
+    // A client may have a directory from the removed region, whose version also counts changes that
+    // the region never published. Skip versions, so that the next one is greater.
     next.version += GlobalDirectoryState.SKIPPED_VERSIONS;
   }
 

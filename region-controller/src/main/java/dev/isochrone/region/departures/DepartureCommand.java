@@ -36,10 +36,11 @@ public sealed interface DepartureCommand extends GlobalDirectoryCommand.Feature 
   }
 
   /**
-   * Removes the departing regions, and gives their rows new homes. Never refused.
+   * Removes the departing regions, and gives their rows new homes. Refused only while the cut of a
+   * failover is open.
    *
    * @param departures those for which all partitions were flushed; nothing changes unless exactly
-   *     these are pending
+   * these are pending
    */
   record EndDepartures(List<Departure> departures) implements DepartureCommand {
     public EndDepartures {

@@ -27,16 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the pending departures while this controller leads the global directory: runs their
- * {@link FlushRounds}, then ends them. Writes pause meanwhile, so each step starts the next one at
- * once. Thread-safe; never blocks.
+ * Completes the pending departures while this controller leads the global directory. It asks every
+ * partition of the remaining and leaving regions to flush, that is, to get its outbox to all peers.
+ * After the rounds that {@link FlushRounds} requires, it proposes the end of the departures.
+ *
+ * <p>Writes to the departing regions' rows pause meanwhile, so each answer starts the next step at
+ * once, without waiting for a periodic call. Thread-safe; never blocks.
  */
 final class DepartureDriver extends OperationDriver<EndDepartures> {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDriver.class);
 
   private static final String WORK = "the removal of a region";
 
-  /** Each attempt writes to a log, so the delay grows by this much up to its maximum. */
+  /**
+   * A failed flush is repeated after a delay that grows by this much with each attempt, up to a
+   * maximum, because each attempt writes to the partition's log.
+   */
   private static final long RETRY_STEP_MILLIS = 25;
 
   private static final long RETRY_MILLIS_MAX = 1_000;
@@ -76,6 +82,10 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
     return known.isEmpty() ? "the first answers of the partitions" : known;
   }
 
+  /**
+   * Makes {@code current} match the directory. The rounds begin again if the pending departures or
+   * the partitions have changed, and stop if none is pending or another controller leads.
+   */
   private void follow() {
     GlobalDirectoryState state = controlPlane.global();
     List<Departure> pending = state.departures().pending();
@@ -224,6 +234,7 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
                   others == 0 ? "" : " and " + others + " more");
     }
 
+    /** Schedules a step, which is skipped if another run has replaced this one by then. */
     private void resume(long millis, Runnable step) {
       schedule(
           millis,

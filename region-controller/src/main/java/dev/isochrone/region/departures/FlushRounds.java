@@ -23,7 +23,11 @@ public record FlushRounds(
     int roundsLeft,
     SortedSet<OriginPartition> waiting) {
 
-  /** Its writes reach the others, their concurrent writes reach it, and its verdicts reach them. */
+  /**
+   * A leaving region needs three rounds. In the first, its writes reach the other regions. In the
+   * second, their concurrent writes reach it. In the third, its verdicts on these conflicts reach
+   * them. A lost region sends nothing more, so it needs only one round.
+   */
   private static final int ROUNDS_OF_LEAVING_REGION = 3;
 
   public FlushRounds {

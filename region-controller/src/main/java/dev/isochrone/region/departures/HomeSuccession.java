@@ -25,11 +25,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The home rules and moved homes after regions are removed. Pure functions.
+ * Computes the home rules and moved homes that the tables have once departing regions are removed.
+ * Pure functions.
  *
- * <p>A rule can't name a removed region, so that region's rows join those of other regions of the
- * rule. If they had been moved, the joined scope moves once more, to the home that it has: so no
- * epoch falls, and the region that had the rows hands them over as after any move.
+ * <p>A table's <b>home rule</b> gives each row a home, for example NL to eu-west and US to us-east.
+ * A <b>scope</b> is a set of rows that moves together: one key, one value of the home column, or
+ * all rows that the rule gives to one region. A {@link MovedScope} overrides the rule for a scope.
+ *
+ * <p>A rule can't name a removed region. So if eu-west is removed, the rule gives NL to a
+ * replacement, here us-east, and those rows join the scope of us-east. Rules by hash and by
+ * location spread the rows over all their other regions instead.
+ *
+ * <p>The rows of eu-west may have been moved before, and so have a moved scope of their own, called
+ * an orphan here. Then the scope that they join moves once more, to the home that it already has.
+ * So no row's home epoch falls, and the region that had the rows hands them over as after any move.
  */
 public final class HomeSuccession {
   private final GlobalDirectoryState state;
@@ -56,7 +65,10 @@ public final class HomeSuccession {
     return new HomeSuccession(state, state.departures().pending());
   }
 
-  /** The homes afterwards of the rows that a departing region has, or that its rule gives it. */
+  /**
+   * The regions that get rows of a table from a departing region. That covers the rows whose home
+   * it is now, and those that the table's rule gives it.
+   */
   public List<Region> newHomes(TableSpec table, Region region) {
     if (!table.placement().locality().isHomed()) {
       return List.of();
@@ -75,11 +87,11 @@ public final class HomeSuccession {
   }
 
   /**
-   * Corrects a plan that expects the rows of a removed region at its heir, or where the rule
-   * spreads them. If moved homes send them elsewhere, all regions with any rows of the table get
-   * all.
+   * Corrects a plan of copies for the tables whose moved homes send rows elsewhere. The plan
+   * expects the rows of a removed region at its heir, or where the rule spreads them. In a
+   * corrected table, every region that has any rows gets all rows, as far as residency allows.
    *
-   * @param hasEnded whether those regions have got the rows
+   * @param hasEnded whether those regions have got the rows, and so are holders instead of learners
    */
   CopyPlan correct(CopyPlan plan, boolean hasEnded) {
     SortedMap<Integer, SortedMap<Region, CopyPlan.Entry>> byTable = new TreeMap<>(plan.byTable());
@@ -92,6 +104,10 @@ public final class HomeSuccession {
     return new CopyPlan(byTable);
   }
 
+  /**
+   * Whether moved homes may send the rows of a removed region to another home than the rewritten
+   * rule names.
+   */
   private boolean isDiverted(TableSpec table) {
     HomeRule rule = table.placement().rule();
     return !state.homes().of(table.name()).isEmpty()
@@ -102,6 +118,10 @@ public final class HomeSuccession {
                 next -> Succession.isSpreading(rule) || !replacement(table, next).equals(next));
   }
 
+  /**
+   * A table's entries in the plan of copies, changed so that each home sends its rows to all
+   * remaining regions that the entries name, and to the heirs.
+   */
   private SortedMap<Region, CopyPlan.Entry> pooled(
       TableSpec table, SortedMap<Region, CopyPlan.Entry> entries, boolean hasEnded) {
     SortedSet<Region> all = new TreeSet<>(entries.keySet());
@@ -139,6 +159,7 @@ public final class HomeSuccession {
     return next;
   }
 
+  /** The moved homes of all tables afterwards. The home version rises only if a scope moves. */
   MovedHomes homes() {
     List<MovedScope> all = new ArrayList<>();
     state.tables().values().forEach(table -> all.addAll(moved(table).values()));
@@ -155,6 +176,8 @@ public final class HomeSuccession {
       if (orphan == null) {
         continue;
       } else if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
+        // The rows still name the removed region in their column, so they keep their home as a
+        // moved value.
         ScopeId value = scopes.value(table, region.name());
         moved.putIfAbsent(value.token(), orphan.as(value));
         continue;
@@ -176,15 +199,24 @@ public final class HomeSuccession {
         : Set.of(replacement(table, region));
   }
 
-  /** Takes a region's place in a rule. Rows that have left the region stay where they are. */
+  /**
+   * The region that takes another region's place in a table's rule: the present home of the rows
+   * that the rule gives to that region, or the heir if this home departs. So rows that have moved
+   * away stay where they are.
+   */
   private Region replacement(TableSpec table, Region region) {
     return staying(table, scopes.ofRuleHome(table, region).home());
   }
 
+  /** The home itself if it stays in the cluster, and otherwise its heir. */
   private Region staying(TableSpec table, Region home) {
     return ending.contains(home) ? heir(table, home) : home;
   }
 
+  /**
+   * The scope of a receiving region after the rows of a removed region's scope have joined it. It
+   * keeps its home, gets a new epoch, and has the former homes of both scopes.
+   */
   private MovedScope joined(MovedScope own, MovedScope orphan) {
     SortedMap<Region, Integer> former = new TreeMap<>(own.former());
     orphan.former().forEach((region, lostAt) -> former.merge(region, lostAt, Math::max));
@@ -201,7 +233,11 @@ public final class HomeSuccession {
         own.takenFrom());
   }
 
-  /** Nothing waits for a removed region: all others have everything that it wrote. */
+  /**
+   * A moved scope without any mention of the removed regions. If its home departs, it goes to the
+   * heir with a new epoch. A removed region is no former home to wait for, because all other
+   * regions have everything that it wrote.
+   */
   private MovedScope withoutEnding(TableSpec table, MovedScope moved) {
     Region home = staying(table, moved.home());
     boolean stays = home.equals(moved.home());

@@ -34,9 +34,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /**
- * Executes operators' requests to remove regions. It checks by a survey of the nodes that the
- * departure can end, and records it in the global directory; {@link DepartureDriver} completes it.
- * Thread-safe; never blocks.
+ * Executes operators' requests to remove regions. A removal is called a <b>departure</b> in the
+ * directory. This class asks all nodes for their status to check that the departure can end ({@link
+ * RemovalSurvey}), and then records it in the global directory. {@link DepartureDriver} completes
+ * it. Thread-safe; never blocks.
  */
 public final class RegionRemover {
   private final ControlPlane controlPlane;
@@ -102,8 +103,8 @@ public final class RegionRemover {
   }
 
   /**
-   * The removed regions whose controllers still vote. Stopping one now could cost the majority for
-   * good.
+   * Reports the removed regions as pending whose controllers still vote in the global directory. If
+   * the operator stopped such a controller now, the directory could lose its majority for good.
    */
   private PendingRemovals remainingVotes(GlobalDirectoryState state) {
     List<Region> regions =
@@ -119,7 +120,11 @@ public final class RegionRemover {
             : "its controller to give up its vote, which needs all other voters; keep it running");
   }
 
-  /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
+  /**
+   * Checks an order, and builds its command and preview. It first applies the command to a copy of
+   * the state, so that a refused command never reaches the log, which the first release may still
+   * read. If the departure has begun before, the survey's objections are ignored.
+   */
   private CompletableFuture<Outcome<Plan>> plan(GlobalDirectoryState state, RemovalOrder order) {
     Optional<Origin> origin = state.origin(order.region());
     if (origin.isEmpty()) {
@@ -166,7 +171,7 @@ public final class RegionRemover {
         .thenCompose(plan -> checkSameRegions(directory, plan));
   }
 
-  /** The survey says nothing about a region that has joined meanwhile. */
+  /** Refuses the plan if a region has joined during the survey, which says nothing about it. */
   private CompletableFuture<Outcome<Plan>> checkSameRegions(
       Directory surveyed, Outcome<Plan> plan) {
     return surveyed

@@ -28,17 +28,25 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Concludes from the nodes' status whether a region may depart, and what that would mean. Pure.
+ * Concludes from the status of the nodes whether a region may be removed, and what the operator's
+ * preview shows: for each table the new homes, the number of rows, and up to which time a lost
+ * region's writes survive. Pure.
  *
  * @param directory as it will be once the departure has begun
  * @param departing a region with partitions
  * @param nodes those that answered
  */
 record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus> nodes) {
-  /** Writes pause until every link has caught up. */
+  /**
+   * A link that lags more than this refuses a planned removal, because writes to the region's rows
+   * pause until every link has caught up.
+   */
   private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
-  /** Refuses to give up the writes of a region that may still send them. */
+  /**
+   * Refuses to declare the region lost while one of its nodes answers. That would give up writes
+   * which the region can still send.
+   */
   Optional<Refusal> checkLost() {
     return nodesOf(departing)
         .findFirst()
@@ -49,7 +57,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
                     .formatted(node.node(), node.region())));
   }
 
-  /** Refuses a planned removal that would keep the region's rows without a home for long. */
+  /**
+   * Refuses a planned removal that would leave the region's rows without a home for long. Every
+   * partition needs a leader, and a link that keeps up to each other region.
+   */
   Optional<Refusal> checkHealthy() {
     for (RegionEntry region : DepartureCalls.survivors(directory)) {
       if (nodesOf(region).findAny().isEmpty()) {
@@ -60,7 +71,8 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
                     .formatted(region.region(), region.region())));
       } else if (directory.overrides().versions().isFailedOver(region.region())
           && !region.equals(departing)) {
-        // Its late writes could reach the next home of its rows before that knows of them.
+        // A late write of the failed-over region could reach the next home of its rows before that
+        // home knows that it has inherited them.
         return Optional.of(
             Refusal.of(
                 RefusalCode.REGION_BUSY,
@@ -129,9 +141,9 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /**
-   * The departing region if it writes the table, or has done so. If it is lost, also the regions
-   * that were lost or failed over before it, because it may have had more of their writes than all
-   * others.
+   * The regions whose writes to a table the departure may affect. That is the departing region, if
+   * it writes the table or has done so. If it is lost, they also include the regions that were lost
+   * or failed over before it, because it may have had more of their writes than any other region.
    */
   private List<RegionEntry> writersAtRisk(TableSpec table) {
     return directory.regions().values().stream()
@@ -180,7 +192,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
             : Optional.empty());
   }
 
-  /** Replicas count rows by the region that wrote them, which a move does not change. */
+  /**
+   * Whether rows of the table have moved. The preview has no count of the region's rows then:
+   * replicas count rows by the region that wrote them, which a move does not change.
+   */
   private boolean hasMovedHomes(TableSpec table) {
     return directory
         .overrides()
@@ -192,8 +207,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /**
-   * The greatest count among the regions of which all partitions have a leader that answered.
-   * Before an election, every replica may still lack entries.
+   * Counts the table's live rows that were written by certain regions. Each of the given regions
+   * counts its own copy, and the greatest result is returned. A region counts only if the leaders
+   * of all its partitions have answered, because before an election every replica may still lack
+   * entries. Empty if no region counts.
    */
   private Optional<Long> count(
       List<RegionEntry> regions, TableSpec table, Predicate<Region> isWriter) {
@@ -227,7 +244,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         : HlcTimestamp.MIN;
   }
 
-  /** One eligible replica of each partition; none if a partition has no such answer. */
+  /**
+   * For each partition of the region, the eligible replica that has applied the most. The list is
+   * empty if any partition has no eligible replica among the answers.
+   */
   private List<ReplicaStatus> newestReplicas(
       RegionEntry region, Predicate<ReplicaStatus> isEligible) {
     List<ReplicaStatus> newest =

@@ -24,16 +24,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an operator gives up in a restore of the global directory. The first entry of the restored
- * directory already declares the silent regions lost, so that every partition seals them.
+ * What an operator gives up in a restore of the global directory, and how that changes the restored
+ * copy. The first entry of the restored directory already declares the silent regions lost. So
+ * every partition <b>seals</b> them: it takes no more changes from them.
  *
  * @param silent the regions of which no node answers. They may have acted on changes that the copy
- *     lacks, so no restored directory may exist in which they are not sealed
+ * lacks, so no restored directory may exist in which they are not sealed
  * @param named the names of the nodes and regions that are lost for good
  * @param tables those to drop
  */
 public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableName> tables) {
-  /** Repeats the lost publications first, which remove their hidden tables. Blocks. */
+  /**
+   * Completes the staged commits that the lost directory may have published ({@link
+   * LostPublications}), and then applies the losses. A publication removes the commit's hidden
+   * tables, so these need not be dropped any more. Blocks.
+   */
   public GlobalDirectoryState applyTo(GlobalDirectoryState copy, FreezeSurvey freezes)
       throws RefusedException {
     GlobalDirectoryState published =
@@ -75,7 +80,10 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
     return state;
   }
 
-  /** SQL can't run without a directory, so this also drops the tables that SQL defines. */
+  /**
+   * Drops a table, also one that SQL defines. Normally only SQL may drop such a table, but SQL
+   * can't run without a directory. So the definition is cleared first.
+   */
   private static GlobalDirectoryState drop(GlobalDirectoryState state, TableSpec table)
       throws RefusedException {
     return CommitChanges.without(state, table)
@@ -88,7 +96,10 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
         .orThrow();
   }
 
-  /** The others relay all versions of the region, because no survey says which they share. */
+  /**
+   * Declares a region lost. No survey says up to which time the other regions share its versions,
+   * so the departure names the earliest time, and they relay all its versions to each other.
+   */
   private static GlobalDirectoryState seal(GlobalDirectoryState state, Region region)
       throws RefusedException {
     Departure lost =

@@ -58,7 +58,10 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
     return new DepartureRecords(next);
   }
 
-  /** Gives the heir a region's rows of a table, and those that the region had inherited. */
+  /**
+   * Records the heir of a removed region's rows in a table. The heir also gets the rows that this
+   * region had inherited from regions that were removed earlier.
+   */
   public DepartureRecords withHeir(int table, Region region, Region heir) {
     return map(each ->
         each.departure().region().equals(region) || region.equals(each.heirs().get(table))
@@ -72,7 +75,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
         each -> each.withHeirs(heirs -> heirs.computeIfAbsent(newTable, id -> heirs.get(table))));
   }
 
-  /** Takes from these regions what they have inherited of a table. */
+  /** Forgets the entries of a table that name one of these regions as the heir. */
   public DepartureRecords withoutHeirs(int table, Set<Region> regions) {
     return map(each -> each.withHeirs(heirs -> regions.forEach(heir -> heirs.remove(table, heir))));
   }

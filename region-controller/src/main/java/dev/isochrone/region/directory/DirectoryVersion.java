@@ -1,8 +1,9 @@
 package dev.isochrone.region.directory;
 
 /**
- * How far a copy of the global directory has got. Both numbers only rise. The table id is compared
- * too, because publications also raise the version, and so could hide that a table is missing.
+ * How far a copy of the global directory has got. Both numbers only rise. The version alone could
+ * hide that a table is missing, because it also rises whenever a region publishes its nodes and
+ * layout. So the table id is compared too.
  *
  * @param version of the global directory; 0 if unknown
  * @param lastTableId the greatest table id ever assigned; 0 if unknown

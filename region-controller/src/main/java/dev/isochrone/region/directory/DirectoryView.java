@@ -55,7 +55,8 @@ public record DirectoryView(
     Region region = binding.region();
     RegionRecord regionRecord = global.regions().get(region);
     if (global.departures().isRemoved(region)) {
-      // Its nodes tell their clients about the new homes.
+      // A removed region still gets a view, so that its nodes can tell their clients about the new
+      // homes.
       return Outcome.done(new DirectoryView(global.directory(), global, regionDirectory));
     } else if (regionRecord == null
         || !regionRecord.origin().equals(binding.origin())
@@ -77,6 +78,11 @@ public record DirectoryView(
     return of(global, regionDirectory, regionDirectory.version() - regionRecord.publishedVersion());
   }
 
+  /**
+   * Builds the view, in which the region's own entry replaces the published one.
+   *
+   * @param ahead the number of changes that the region has not published yet
+   */
   private static Outcome<DirectoryView> of(
       GlobalDirectoryState global, RegionDirectoryState regionDirectory, long ahead) {
     SortedMap<Region, RegionEntry> regions = global.entries();

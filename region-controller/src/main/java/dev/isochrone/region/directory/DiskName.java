@@ -21,7 +21,10 @@ public record DiskName(NodeId server, int number) {
     return new DiskName(server, 1);
   }
 
-  /** Reads the name of a disk of one of these servers, which may have similar names. */
+  /**
+   * Reads the name of a disk of one of these servers; empty if it is none. A server's own name
+   * wins, because a server may itself be called {@code eu-west-a-disk2}.
+   */
   public static Optional<DiskName> of(NodeId disk, Collection<NodeId> servers) {
     if (servers.contains(disk)) {
       return Optional.of(first(disk));

@@ -13,7 +13,11 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The mutable tables of a draft, which copies only what it changes. Its views are immutable. */
+/**
+ * The tables of a {@link GlobalDraft}, as a mutable map. Each change replaces an immutable {@code
+ * SharedMap}, which copies only the changed part. So {@code values()} and {@code entrySet()} are
+ * snapshots, and the map may be changed while they are iterated.
+ */
 public final class DraftTables extends AbstractMap<TableName, TableSpec> {
   private SharedMap<TableName, TableSpec> tables;
 

@@ -3,11 +3,12 @@ package dev.isochrone.region.directory;
 import java.util.Comparator;
 
 /**
- * Names the Raft group that keeps a directory. Each restore founds a new group, and a controller
- * leaves its group as soon as it hears of a later one.
+ * Names the Raft group that keeps a directory. Each restore after a lost majority founds a new
+ * group, the next generation. A controller leaves its group as soon as it hears of a later one.
  *
- * @param version the first version of the restored directory; it exceeds all of earlier groups
- * @param founder the id of the data directory that restored it
+ * @param version the first version of the restored directory; it exceeds all versions of earlier
+ * generations
+ * @param founder the instance id of the disk of the controller that restored the directory
  */
 public record Generation(long version, String founder) implements Comparable<Generation> {
   /** The group that the cluster was created with. */

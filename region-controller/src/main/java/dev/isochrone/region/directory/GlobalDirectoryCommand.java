@@ -28,7 +28,10 @@ public sealed interface GlobalDirectoryCommand {
     return Optional.empty();
   }
 
-  /** Whether users can let the directory grow without bound by such commands. */
+  /**
+   * Whether the command is refused when the directory has reached its size limit. That holds for
+   * the commands with which users could let the directory grow without bound.
+   */
   default boolean isSizeLimited() {
     return false;
   }
@@ -42,7 +45,10 @@ public sealed interface GlobalDirectoryCommand {
     return Optional.empty();
   }
 
-  /** A command whose changes of tables enter the {@link TableHistory}. */
+  /**
+   * Wraps a command, and records the tables that it changes in the {@link TableHistory}, with this
+   * time.
+   */
   record Timed(HlcTimestamp at, GlobalDirectoryCommand command) implements Feature {
     @Override
     public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {

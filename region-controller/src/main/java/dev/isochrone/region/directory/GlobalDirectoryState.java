@@ -31,18 +31,28 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The global directory: the cluster, its regions, tables and residency domains. Immutable.
+ * The global directory: the cluster, its regions, tables and residency domains. All regions share
+ * it, and its Raft group changes it by {@link #apply}. Each region <b>publishes</b> its nodes and
+ * partitions here from its own region directory, so that other regions can find them. Immutable.
  *
  * <p>Invariants: every change raises the version; a refused command, or one that changes nothing,
  * does not. Origins and table ids are never reused. {@link #directory()} never fails, because
  * {@link #apply} refuses contradictory changes.
  *
  * @param version 0 before the cluster exists. A publication raises it by as much as the region
- *     directory's version rose, so that views of the region's nodes stay ordered; see {@link
- *     DirectoryView}
+ * directory's version rose, so that views of the region's nodes stay ordered; see {@link
+ * DirectoryView}
  * @param cluster empty before it exists
+ * @param numbers the next origin and table id, and recent requests
  * @param controllers the permanent data directory of each controller that has registered it
  * @param formatLevel what servers may write, see {@link FormatLevel}
+ * @param departures the regions that are being removed, or were removed
+ * @param copyPlan which regions store the tables that have a limited number of copies
+ * @param homes the home version, the failovers, and the rows whose home has moved
+ * @param relocation the one that is under way, or the last one
+ * @param history the recent changes of tables, for backups
+ * @param commits the staged commits that have not ended
+ * @param rulings the outcomes of transactions that were in doubt
  */
 public record GlobalDirectoryState(
     long version,
@@ -64,10 +74,13 @@ public record GlobalDirectoryState(
     OpenCommits commits,
     Rulings rulings) {
 
-  /** More than there are changes within seconds. */
+  /**
+   * A restore or the removal of a region skips this many versions, to get beyond those that servers
+   * may have seen and this directory lacks. It is more than the changes of several seconds.
+   */
   public static final int SKIPPED_VERSIONS = 1_000;
 
-  /** A single commit can take thousands of table ids. */
+  /** A restore skips this many table ids, because a single lost commit can have taken thousands. */
   private static final int SKIPPED_TABLES = 100_000;
 
   public static final int REGIONS_MAX = 64;
@@ -140,7 +153,10 @@ public record GlobalDirectoryState(
     return keepingDecisions(((GlobalDirectoryCommand.Feature) command).applyTo(this));
   }
 
-  /** No command may make a decided commit fail, for example by taking the name of its table. */
+  /**
+   * Refuses a command after which a decided staged commit could not be published, for example
+   * because the command takes the name of one of its tables. A decided commit must not fail.
+   */
   private CommandResult<GlobalDirectoryState> keepingDecisions(
       CommandResult<GlobalDirectoryState> result) {
     GlobalDirectoryState next = result.state();
@@ -149,6 +165,7 @@ public record GlobalDirectoryState(
     return refusal.isPresent() ? new CommandResult<>(this, refusal) : result;
   }
 
+  /** The region that a command adds or changes; empty for other commands. */
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
     return switch (command) {
       case GlobalDirectoryCommand.AddRegion add -> Optional.of(add.spec().region());
@@ -207,8 +224,8 @@ public record GlobalDirectoryState(
   }
 
   /**
-   * A state with only the moved homes, the access policy and the subjects, which are large and
-   * seldom change.
+   * The <b>annex</b>: a state with only the moved homes, the access policy and the subjects. These
+   * are large and seldom change, so servers encode and send them apart from the rest.
    */
   public GlobalDirectoryState annex() {
     return EMPTY
@@ -219,6 +236,7 @@ public record GlobalDirectoryState(
         });
   }
 
+  /** The same version with the moved homes, access policy and subjects of another state. */
   public GlobalDirectoryState withAnnexOf(GlobalDirectoryState other) {
     return copy(next -> {
       next.homes = new MovedHomes(homes.versions(), other.homes.byTable(), homes.history());
@@ -253,24 +271,28 @@ public record GlobalDirectoryState(
     return draft.build();
   }
 
-  /** The state for a controller that lost its disk, and registers its new one. */
+  /** The same version without a controller's disk, so that it can register a new disk instead. */
   public GlobalDirectoryState without(NodeId controller) {
     return copy(next -> next.controllers.remove(controller));
   }
 
   /**
-   * Whether the cluster exists, and its controllers decide who votes. Until then the configuration
-   * does. Afterwards the leader gives each region one vote, and moves that of a silent controller.
+   * Whether the leader of the global directory decides which controllers vote. It then gives each
+   * region one vote, and moves the vote of a silent controller. Until the cluster exists and has
+   * the format level for that, the configuration names the voters.
    */
   public boolean hasMovingVotes() {
     return cluster.isPresent() && FormatFeature.MOVING_VOTES.isOn(formatLevel);
   }
 
   /**
-   * The copy that a new Raft group begins with, which earlier releases can't follow. It skips the
-   * numbers that {@link GlobalDirectoryCommand.Restore} does not, and so many versions that a
-   * former majority which returns stays behind. The gap in the home versions tells nodes that their
-   * moves may be lost. Nodes must confirm the lease policy again, because they may obey a lost one.
+   * The copy with which a restore founds a new Raft group. Earlier releases can't follow that, so
+   * the format level rises.
+   *
+   * <p>It skips the numbers that {@link GlobalDirectoryCommand.Restore} does not skip itself. It
+   * also skips so many versions that a former majority stays behind if it returns. The gap in the
+   * home versions tells nodes that moves which they know of may be lost. Nodes must confirm the
+   * lease policy again, because they may obey a lost one.
    */
   public GlobalDirectoryState forNextGeneration() {
     return copy(next -> {
@@ -291,7 +313,10 @@ public record GlobalDirectoryState(
     });
   }
 
-  /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
+  /**
+   * The state after a restore from this copy. The copy may lack the last changes, so the version,
+   * the table ids and the home version jump beyond what any server can have seen.
+   */
   private GlobalDirectoryState skippingNumbers() {
     return copy(next -> {
       next.version += SKIPPED_VERSIONS;
@@ -304,7 +329,10 @@ public record GlobalDirectoryState(
     });
   }
 
-  /** A new cluster gets its level before it exists, so that it never had a lower one. */
+  /**
+   * Raises the format level. A new cluster gets its level before it exists, so that it never had a
+   * lower one. The version must stay 0 then.
+   */
   private GlobalDirectoryState raiseFormatLevel(int to) {
     if (to <= formatLevel) {
       return this;
@@ -492,8 +520,11 @@ public record GlobalDirectoryState(
   }
 
   /**
-   * Refuses states that the constructor of {@link Directory} rejects. While a region joins, it
-   * records the holders of all tables, new ones too, before any view has that region.
+   * Accepts a next state, or refuses it if the constructor of {@link Directory} rejects it.
+   *
+   * <p>While a region joins, this also records the present holders of all tables in the plan of
+   * copies, for new tables too. That must happen before any view has the region, which could
+   * otherwise displace a holder although it lacks the rows.
    */
   public CommandResult<GlobalDirectoryState> validated(GlobalDirectoryState next) {
     try {
@@ -524,8 +555,8 @@ public record GlobalDirectoryState(
 
   /**
    * Whether the partitions of the first regions are placed. From then on nodes open their
-   * partitions, whose logs list the regions that receive changes. A region that joins later gets
-   * copies of the earlier ones.
+   * partitions, whose logs list the regions that receive changes. A region that joins later is not
+   * on those lists, and gets a copy of all rows first.
    */
   private boolean hasPlacedData() {
     return unplacedRegions().isEmpty()

@@ -30,7 +30,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the homes of scopes in a global directory that has a cluster. Pure functions. */
+/**
+ * Finds the present home of rows in a global directory that has a cluster. Pure functions.
+ *
+ * <p>A table's <b>home rule</b> gives each row a home, for example NL and DE to eu-west. Moves
+ * override the rule for a <b>scope</b>, which is one partition key, one value of the home column
+ * (NL), or all rows that the rule gives to one region (eu-west). The narrowest moved scope that
+ * contains a row decides its home. A {@link MovedScope} describes the home of a scope, here also of
+ * one that has never moved.
+ *
+ * <p>The directory names a scope by its <b>token</b>, a keyed hash that depends on the table's id.
+ * Regions, and the values of a rule by value or by region column, also have a name. Keys have none,
+ * so their tokens can't be computed for another table.
+ */
 public record HomeScopes(GlobalDirectoryState state) {
   /** The epoch of rows at the home that their rule gives. */
   private static final int FIRST_EPOCH = 1;
@@ -54,7 +66,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     return moved;
   }
 
-  /** The scope that gives these rows their home; empty if the rule gives them none. */
+  /**
+   * The narrowest scope that gives these rows their home: their own, that of their home value, or
+   * that of the region which the rule names. Empty if the rule gives them no home.
+   */
   public Optional<MovedScope> find(TableSpec table, ScopePath path) {
     SortedMap<Bytes, MovedScope> moved = moved(table);
     return Optional.ofNullable(moved.get(path.scope().token()))
@@ -65,14 +80,20 @@ public record HomeScopes(GlobalDirectoryState state) {
                 .map(region -> ofRuleHome(table, region)));
   }
 
-  /** Gives a key the home value of its path, so that scans of other values can leave it out. */
+  /**
+   * Notes the token of a moved key's home value in its scope, if the format level allows it. Scans
+   * for other values can then leave the key out.
+   */
   public MovedScope locate(MovedScope moved, ScopePath path) {
     return FormatFeature.VALUES_OF_MOVED_KEYS.isOn(state.formatLevel())
         ? moved.withValue(path.value())
         : moved;
   }
 
-  /** The tokens of the values that a table's rule lists, with those in a table of the same rule. */
+  /**
+   * For each home value that a table's rule can have, maps its token in that table to its token in
+   * another table with the same rule.
+   */
   public Map<Bytes, Bytes> translateValues(TableSpec from, TableSpec to) {
     Stream<String> values =
         from.placement().rule() instanceof HomeRule.ByValue rule
@@ -96,7 +117,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     return scopes.values().stream().filter(each -> each.home().equals(region)).toList();
   }
 
-  /** The indexes, sequences and state of a view that move with a table. */
+  /**
+   * The tables that move with a table: its indexes, its sequences, and the state of a materialized
+   * view. There are none while the format level does not let them move.
+   */
   public List<TableSpec> ownedBy(TableSpec table) {
     return state.sqlTables().linkedTo(table.name()).stream()
         .filter(each -> each.attributes().links().isOwnedBy(table.name()))
@@ -105,8 +129,8 @@ public record HomeScopes(GlobalDirectoryState state) {
   }
 
   /**
-   * Whether two tables have the same rule, apart from the name of its column. An index must have
-   * its owner's column.
+   * Whether two tables have the same home rule, apart from the name of its column. If the second
+   * table is an index with a rule by value, it must have its owner's column.
    */
   public boolean haveSameRule(TableSpec first, TableSpec second) {
     HomeRule rule = first.placement().rule();
@@ -124,8 +148,8 @@ public record HomeScopes(GlobalDirectoryState state) {
   }
 
   /**
-   * The same scope in another table. Empty if the rules differ, or the scope has only a token,
-   * which depends on its table.
+   * The scope with the same name in another table. Empty if the tables' rules differ, or if the
+   * scope has no name, so that its token in the other table is unknown.
    */
   public Optional<ScopePath> translate(ScopeId scope, TableSpec from, TableSpec to) {
     return scope
@@ -143,8 +167,9 @@ public record HomeScopes(GlobalDirectoryState state) {
   }
 
   /**
-   * Whether the rule may give the rows of a scope no home in their present domain. Of a key, only
-   * its former homes are known.
+   * Whether the rule alone might place the rows of a moved scope outside their present residency
+   * domain. The directory can't tell where the rule places a single key, so it checks all former
+   * homes of the key instead.
    */
   public boolean mayBeOutsideRule(TableSpec table, MovedScope moved) {
     Directory directory = state.directory();
@@ -178,7 +203,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     return homes;
   }
 
-  /** The rows that the rule gives to a region. They have epoch 1 if they never moved. */
+  /**
+   * The scope of all rows that the rule gives to a region, with their present home. They have epoch
+   * 1 if they never moved.
+   */
   public MovedScope ofRuleHome(TableSpec table, Region region) {
     Bytes token = tokens().tokenOfRuleHome(table, region);
     ScopeId scope = new ScopeId(ScopeId.Kind.REGION, token, Optional.of(region.name()));
@@ -188,6 +216,7 @@ public record HomeScopes(GlobalDirectoryState state) {
         .getOrDefault(token, unmoved(table, scope, region, FIRST_EPOCH));
   }
 
+  /** The scope of the rows with this value in the table's home column. */
   public ScopeId value(TableSpec table, String value) {
     return new ScopeId(
         ScopeId.Kind.VALUE,
@@ -204,6 +233,7 @@ public record HomeScopes(GlobalDirectoryState state) {
         : new HomeOverrides(moved.secret(), moved.byTable(), versions);
   }
 
+  /** All that {@code listOverrides} depends on. Its last result is reused while this is equal. */
   private List<?> inputsOfOverrides() {
     return List.of(
         state.cluster(),
@@ -223,7 +253,8 @@ public record HomeScopes(GlobalDirectoryState state) {
         HomeOverrides.MovedHome home =
             new HomeOverrides.MovedHome(moved.home(), moved.epoch(), moved.former(), moved.value());
         homes.put(moved.scope().token(), home);
-        // Clients of the first release know only the tokens of keys and values.
+        // Clients of the first release know only the tokens of keys and values. So a moved region
+        // is also listed under each of its values.
         valuesIn(table, moved.scope())
             .forEach(value -> homes.putIfAbsent(value(table, value).token(), home));
       }
@@ -263,6 +294,7 @@ public record HomeScopes(GlobalDirectoryState state) {
     return HomeOverrides.of(state.cluster().orElseThrow().id());
   }
 
+  /** A scope that no move has recorded. It has no former homes, and no time. */
   private static MovedScope unmoved(TableSpec table, ScopeId scope, Region home, int epoch) {
     return new MovedScope(
         table.name(),

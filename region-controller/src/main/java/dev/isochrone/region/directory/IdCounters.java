@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next origin number and table id, and recent table-creation requests. Numbers are never
- * reused.
+ * The next origin number and table id, and the ids of recent requests. Numbers are never reused. A
+ * request is remembered so that its repetition changes nothing. Besides the creation of a table,
+ * DDL statements, loads and staged commits note their requests here.
  *
  * @param origin number of the next region incarnation
  * @param table id of the next table

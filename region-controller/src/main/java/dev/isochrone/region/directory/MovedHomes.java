@@ -19,10 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The moved homes in the global directory. A scope stays until its table is dropped, because epochs
- * never fall.
+ * The part of the global directory that overrides the tables' home rules. It has the present home
+ * of each <b>scope</b> that has moved: of a key, of a value of the home column, or of all rows that
+ * a rule gives to one region. A scope stays until its table is dropped, even after a move back,
+ * because home epochs never fall.
  *
- * @param byTable the scopes by their tokens
+ * @param versions the home version, and the failovers that have not ended
+ * @param byTable the scopes by their tokens, which are hashes that identify them
  * @param history the last changes, oldest first
  */
 public record MovedHomes(
@@ -88,7 +91,10 @@ public record MovedHomes(
         Stream.concat(history.stream(), Stream.of(change)).toList());
   }
 
-  /** Adds or replaces scopes whose rows don't move by that. */
+  /**
+   * Adds or replaces scopes without a new home version or an entry in the history. No rows may get
+   * another home by that.
+   */
   public MovedHomes with(List<MovedScope> scopes) {
     return of(versions, Stream.concat(all().stream(), scopes.stream()).toList(), history);
   }

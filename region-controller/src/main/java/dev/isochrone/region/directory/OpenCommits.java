@@ -38,7 +38,10 @@ public record OpenCommits(SortedMap<String, OpenCommit> byId) {
     return new OpenCommits(next);
   }
 
-  /** Refuses DDL while definitions are decided: only SQL could tell whether both fit together. */
+  /**
+   * Refuses DDL while a decided commit has definitions that it has not published yet. The
+   * controllers can't read definitions, so they can't tell whether both changes fit together.
+   */
   public Optional<Refusal> checkDefinable() {
     return findDefinitions().map(any -> BUSY);
   }

@@ -17,11 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The table of which operation may begin during which other one. A test compares it with the table
- * in the manual. Pure.
+ * The table of which operation of a cluster may begin while which other one is under way. For
+ * example, no home may move while a region joins. An {@code Operation} is what wants to begin, and
+ * an {@code Activity} is what is under way. A test compares the table with the one in the manual.
+ * Pure.
  *
- * <p>Directories ask the table while they apply a command, so two requests can't pass each other.
- * Older controllers and old logs must give the same results: a new refusal needs a format level.
+ * <p>The directories consult the table while they apply a command, so two concurrent requests can't
+ * both pass. Older controllers and old logs must give the same results: a new refusal needs a
+ * format level.
  */
 public final class Overlaps {
   /** What begins. Each operation names the activities that refuse it, and why. */
@@ -95,13 +98,16 @@ public final class Overlaps {
       return state.openRelocation().flatMap(open -> check(RELOCATION, "the cluster"));
     }
 
-    /** The same for one table. */
+    /** Checks the operation against a relocation in which this table takes part. */
     public Optional<Refusal> checkRelocation(GlobalDirectoryState state, TableSpec table) {
       return checkRelocation(state)
           .filter(any -> state.relocation().orElseThrow().shared().covers(table.id()));
     }
 
-    /** Checks the operation against what a region directory has under way. */
+    /**
+     * Checks the operation against the moves, splits and merges that are under way in a region. A
+     * split or merge shows as a move that changes no nodes.
+     */
     public Optional<Refusal> check(RegionDirectoryState state) {
       Region region = state.binding().orElseThrow().region();
       return state.moves().values().stream()
@@ -111,7 +117,10 @@ public final class Overlaps {
     }
   }
 
-  /** What is under way in a region. Other operations are one change of a directory. */
+  /**
+   * What is under way in a region. The other operations are a single change of a directory, so
+   * nothing can overlap them.
+   */
   public enum Activity {
     SPLIT_OR_MERGE("splits or merges a partition", AWAIT_NODES),
     REPLICA_MOVE("moves replicas", AWAIT_NODES),

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the next changes that the region's leader must make to the directories, from their
- * desired and their current state. Pure; each step is harmless if it is executed twice.
+ * The next change that the leader of a region must make to set the region up, and to keep it
+ * published. In this order, it binds the region directory to the cluster, places the partitions
+ * once enough nodes have registered, and publishes each new version of the region directory to the
+ * global directory. Pure; each step is harmless if it is executed twice.
  *
  * @param regionCommand a change of the region directory
  * @param globalCommand a change of the global directory

@@ -89,7 +89,10 @@ public record RegionDirectoryState(
     return ((RegionDirectoryCommand.Feature) command).applyTo(this);
   }
 
-  /** A copy with a version that no node has yet, although one may be missing now. */
+  /**
+   * The state after a restore from this copy. The copy may lack the last changes, so its version
+   * jumps beyond any that a node can have.
+   */
   private RegionDirectoryState skippingVersions() {
     return copy(next -> next.version += GlobalDirectoryState.SKIPPED_VERSIONS);
   }
@@ -240,8 +243,8 @@ public record RegionDirectoryState(
   }
 
   /**
-   * Refuses a directory that lacks changes which it has published. A further change could reuse the
-   * id of a partition that other regions know.
+   * Refuses this directory if it has gone back in time: the global directory has a later version of
+   * it. A further change could then reuse the id of a partition that other regions know.
    */
   public Optional<Refusal> checkPublished(GlobalDirectoryState global) {
     return binding.flatMap(bound ->

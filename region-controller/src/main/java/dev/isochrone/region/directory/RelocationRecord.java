@@ -7,8 +7,9 @@ import dev.isochrone.wire.relocation.RelocationOrder;
  * The relocation that is under way, or the last one.
  *
  * @param id the home version at which it began
- * @param isGivenUp it never switches, and the next holders forget what they have got
- * @param shared what nodes know of it
+ * @param isGivenUp whether it will never switch to the new placement. The regions that were to
+ * become holders forget the rows that they have got
+ * @param shared the part that nodes get in their directory
  */
 public record RelocationRecord(
     int id, RelocationOrder order, boolean isGivenUp, Relocation shared) {
@@ -22,7 +23,8 @@ public record RelocationRecord(
   }
 
   /**
-   * The record after a cancellation, failover or departure. After the switch there is no way back.
+   * The record after a cancellation, failover or departure. That gives the relocation up if it
+   * still copies rows. After the switch there is no way back, so it goes on.
    */
   public RelocationRecord interrupted() {
     return new RelocationRecord(id, order, isGivenUp || isCopying(), shared);

@@ -8,15 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The outcomes of transactions that were in doubt, for as long as a region may ask. They have no
- * data of users.
+ * The outcomes (commit or abort) that the global directory has recorded for transactions in doubt.
+ * Each stays for as long as a region may ask for it. They contain no data of users.
  *
- * @param drops the number of rulings that were ever dropped
+ * @param drops the number of rulings that were ever dropped. A proposal names this number, which
+ * proves that no ruling of its transaction was dropped since the proposer last asked
  */
 public record Rulings(SortedMap<TransactionId, Ruling> byId, long drops) {
   public static final Rulings NONE = new Rulings(new TreeMap<>(), 0);
 
-  /** The open transactions of several nodes, each of which an outage can leave in doubt. */
+  /** Enough for the open transactions of several nodes, which an outage can all leave in doubt. */
   public static final int COUNT_MAX = 20_000;
 
   public Rulings {

@@ -21,7 +21,10 @@ final class CommitCodecs {
   private static final int ROLL_BACK = 5;
   private static final int INHERIT = 6;
 
-  /** Like STAGE, with a lock holder after each hidden table. Used only if one is not empty. */
+  /**
+   * Like STAGE, with a lock holder after each hidden table. It is used only if a hidden table has a
+   * lock holder.
+   */
   private static final int STAGE_WITH_HOLDERS = 7;
 
   private CommitCodecs() {}

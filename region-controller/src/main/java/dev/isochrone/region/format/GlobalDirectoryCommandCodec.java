@@ -28,7 +28,9 @@ import dev.isochrone.region.tables.ReserveTableIds;
 import dev.isochrone.region.tables.TableCommand;
 
 /**
- * Encodes commands of the global directory.
+ * Encodes commands of the global directory: a format byte, a byte for the <b>kind</b> of the
+ * command, and then its fields. The codecs of the features, such as {@link HomeCodecs}, define
+ * further kinds in the same range of numbers.
  *
  * <p>Kinds from 15 on need format level 2. Kinds 21, 22 and 60 to 72 need level 3, and kinds 23, 29
  * and 90 to 92 level 4. Kinds 100 and 101 need level 5.
@@ -230,7 +232,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
         FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);
   }
 
-  /** A level above the first one that this release can read. */
+  /**
+   * Reads a format level, which must be above the first one, and one that this release can read.
+   */
   static int level(ByteReader in) throws FormatException {
     int level = in.nonNegativeInt("format level");
     if (level > FormatLevel.NEWEST) {

@@ -38,7 +38,11 @@ import java.util.TreeSet;
 /**
  * Encodes the state of the global directory.
  *
- * <p>A state has the parts of all formats up to its own, which is the lowest that holds it.
+ * <p>The first byte is a format number. Each format adds one part to those of all lower formats,
+ * and a state is written in the lowest format that can hold it. So a state has exactly one
+ * encoding, and an earlier release can read it as long as it uses no newer feature. For example, a
+ * state with subjects and nothing newer has the format {@code WITH_SUBJECTS}, and also contains the
+ * parts for leases and access, even if these are empty.
  */
 public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   private static final String FORM = "global directory";
@@ -49,55 +53,55 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with the instance ids of controllers; at least one, so that the encoding is unique. */
   private static final int WITH_CONTROLLERS = 2;
 
-  /** Format with any number of these ids, and a format level above the first one. */
+  /** Adds a format level above the first one. There may be any number of instance ids. */
   private static final int WITH_LEVEL = 3;
 
-  /** The same with the regions that joined later; at least one. */
+  /** Adds the regions that joined later; at least one. This part always comes last. */
   private static final int WITH_LATER_REGIONS = 4;
 
-  /** Format with departures, at least one, and any number of regions that joined later. */
+  /** Adds the departures of regions; at least one. */
   private static final int WITH_DEPARTURES = 5;
 
-  /** Format with any number of both, and the holders of one table or more. */
+  /** Adds the plan of copies, with the holders of one table or more. */
   private static final int WITH_COPY_PLAN = 6;
 
-  /** Format with any number of all these, and a home version above 0. */
+  /** Adds the moved homes, with a home version above 0. */
   private static final int WITH_HOMES = 7;
 
-  /** Format with any home version, and a policy of region leases that has changed. */
+  /** Adds the policy of region leases, once that has changed. */
   private static final int WITH_LEASES = 8;
 
-  /** Format with any lease policy, and an access policy that has changed. */
+  /** Adds the access policy, once that has changed. */
   private static final int WITH_ACCESS = 9;
 
-  /** Format with any access policy, and one subject or more. */
+  /** Adds the subjects; at least one. */
   private static final int WITH_SUBJECTS = 10;
 
-  /** Format with any subjects, and one cut or more. */
+  /** Adds the cuts of failovers; at least one. They are inside the part for moved homes. */
   private static final int WITH_CUTS = 11;
 
-  /** Format with any cuts, and a relocation. */
+  /** Adds a relocation. Higher formats precede it with a flag, because they may have none. */
   private static final int WITH_RELOCATION = 12;
 
-  /** Format with or without a relocation, and one change of a table or more. */
+  /** Adds the history of tables, with one change or more. */
   private static final int WITH_HISTORY = 13;
 
-  /** Format with any changes of tables, and one staged commit or more. */
+  /** Adds the open staged commits; at least one. */
   private static final int WITH_COMMITS = 14;
 
-  /** Format with any staged commits, and one choice of standbys or more. */
+  /** Adds the choices of standbys; at least one. */
   private static final int WITH_STANDBYS = 15;
 
-  /** Format with any choices of standbys, and the home value of one moved key or more. */
+  /** Adds the home values of moved keys; at least one key has such a value. */
   private static final int WITH_KEY_VALUES = 16;
 
-  /** Format with any values of moved keys, after the first ruling. */
+  /** Adds the rulings on transactions in doubt, once there has been any. */
   private static final int WITH_RULINGS = 17;
 
-  /** Format with any rulings, and one returning region or more. */
+  /** Adds the failed-over regions that are returning; at least one. */
   private static final int WITH_RETURNS = 18;
 
-  /** Format with any returning regions, and one barred heir or more. */
+  /** Adds the regions that are barred from inheriting rows; at least one. */
   private static final int WITH_BARS = 19;
 
   @Override
@@ -234,6 +238,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
+    // An unknown number counts as PLAIN, so that the check of the format byte rejects it.
     int format = first > PLAIN && first <= WITH_BARS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
@@ -315,6 +320,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
         CodecSupport.optional(in, TableCodecs::table));
   }
 
+  /**
+   * Reads the last part, and marks the regions that joined later. The state is complete then, so
+   * this also checks that it was written in its lowest format.
+   */
   private static GlobalDirectoryState withLaterRegions(
       GlobalDirectoryState state, ByteReader in, int format) throws FormatException {
     List<Origin> later = CodecSupport.list(in, ByteReader::origin);

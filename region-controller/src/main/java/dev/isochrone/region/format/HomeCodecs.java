@@ -47,7 +47,7 @@ final class HomeCodecs {
 
   private HomeCodecs() {}
 
-  /** Writes the kind too. */
+  /** Writes a command, including the byte for its kind. */
   static void command(ByteWriter out, HomeCommand command) {
     if (command instanceof MoveHome move) {
       request(out.u8(MOVE_HOME), move.request());
@@ -146,7 +146,7 @@ final class HomeCodecs {
     return choices.values().stream().anyMatch(choice -> !choice.barred().isEmpty());
   }
 
-  /** The barred regions of each choice, in their order. */
+  /** Writes the barred regions of each choice, in the order of the choices. */
   static void bars(ByteWriter out, SortedMap<Region, StandbyChoice> choices) {
     choices
         .values()
@@ -228,7 +228,7 @@ final class HomeCodecs {
     return homes;
   }
 
-  /** The home value of each scope, in their order. */
+  /** Writes the optional token of each scope's home value, in the order of the scopes. */
   static void values(ByteWriter out, MovedHomes homes) {
     homes.all().forEach(moved -> CodecSupport.optional(out, moved.value(), ByteWriter::raw));
   }

@@ -12,17 +12,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes loads and the DDL of SQL.
+ * Encodes loads, the DDL of SQL, and the part that a table has in a load or staged commit.
  *
- * <p>The basis of a command is a sum modulo 2^64 over the tables that are neither dropped nor
- * hidden. Each adds the first 64 bits of murmur3_128 over its id, schema version and rule version.
+ * <p>A command's <b>basis</b> is a digest of the tables on which it was planned. It is a sum modulo
+ * 2^64 over the tables that are neither dropped nor hidden. Each table adds the first 64 bits of
+ * murmur3_128 over its id, schema version and rule version.
  */
 final class LoadCodecs {
   static final int LOAD = 65;
   static final int BEGIN_WITH_SUCCESSORS = 66;
   static final int DEFINE = 67;
 
-  /** Flags for the optional parts of a load state. */
+  /**
+   * This and the next five constants are flags for the optional parts of a load state. OPEN marks a
+   * table in a load, and STAGED a table in a staged commit; at most one of the two is set.
+   */
   private static final int OPEN = 1;
 
   private static final int STAGED = 2;

@@ -42,7 +42,10 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int COPY_FIRST = 14;
   private static final int FORK = 15;
 
-  /** In the number of a log that moves. */
+  /**
+   * This and the next two constants are flags that are stored in the high bits of a moving log's
+   * number.
+   */
   private static final int FOR_MERGE = 1 << 30;
 
   private static final int WITH_COPY = 1 << 29;

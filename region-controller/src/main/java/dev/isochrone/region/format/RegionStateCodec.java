@@ -15,7 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Encodes the state of a region directory. */
+/**
+ * Encodes the state of a region directory. The first byte is a format number. Each format adds one
+ * part to those of all lower formats, and a state is written in the lowest format that can hold it.
+ */
 public final class RegionStateCodec implements Codec<RegionDirectoryState> {
   private static final String FORM = "region directory";
 
@@ -70,6 +73,7 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
   @Override
   public RegionDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
+    // An unknown number counts as PLAIN, so that the check of the format byte rejects it.
     int format = first >= WITH_LOGS && first <= WITH_KEYS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }

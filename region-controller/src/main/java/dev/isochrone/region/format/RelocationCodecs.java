@@ -26,7 +26,7 @@ final class RelocationCodecs {
 
   private RelocationCodecs() {}
 
-  /** Writes the kind too. */
+  /** Writes a command, including the byte for its kind. */
   static void command(ByteWriter out, RelocationCommand command) {
     if (command instanceof RelocationCommand.Begin begin) {
       order(out.u8(BEGIN), begin.order());

@@ -38,13 +38,16 @@ final class TableCodecs {
   private static final int FOLLOW_USERS = 8;
   private static final int HOME_DOMAINS = 16;
 
-  /** Added to the number of partition key columns if attributes end the table. */
+  /**
+   * A flag in the byte for the number of partition key columns: the table's attributes follow its
+   * versions.
+   */
   private static final int HAS_ATTRIBUTES = 128;
 
-  /** Added to the same number if a state of loads follows. */
+  /** A flag in the same byte: a load state follows. */
   private static final int HAS_LOAD = 64;
 
-  /** Added to the same number if the table is dropped and kept. */
+  /** A flag in the same byte: the table is dropped and kept, and the time of the drop follows. */
   private static final int IS_DROPPED = 32;
 
   private TableCodecs() {}
@@ -114,6 +117,9 @@ final class TableCodecs {
     return new TableName(in.string(), in.string());
   }
 
+  /**
+   * Writes the name and one byte: the merge type or 0 in the high half, the type in the low half.
+   */
   static void column(ByteWriter out, Column column) {
     out.string(column.name())
         .u8(column.merge().map(MergeType::number).orElse(0) << 4 | column.type().tag());

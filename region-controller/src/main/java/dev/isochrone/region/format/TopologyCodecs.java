@@ -22,15 +22,18 @@ import java.util.Optional;
 /** Encodes regions, nodes, partitions and endpoints. */
 final class TopologyCodecs {
   /**
-   * Marks a partition that shares the log of an earlier one, whose id is in bits 16 to 29. The
-   * first release reads no number with this bit, so it can't give the partition its own log.
+   * A flag in a partition's number: it shares the log of an earlier partition, whose id is in bits
+   * 16 to 29. The first release rejects a number with this bit, so it can't give the partition its
+   * own log by mistake.
    */
   private static final int SHARED_LOG = 1 << 31;
 
-  /** Marks a partition that was split from another one, whose id follows. */
+  /** A flag in a partition's number: it was split from another partition, whose id follows. */
   private static final int CHILD = 1 << 30;
 
-  /** In the id of a forked child's parent. */
+  /**
+   * A flag in the id of a child's parent: the child was forked, so it began in its parent's log.
+   */
   private static final int FORKED = 1 << 15;
 
   private TopologyCodecs() {}
@@ -153,6 +156,12 @@ final class TopologyCodecs {
         });
   }
 
+  /**
+   * Reads partitions. Each begins with a 32-bit number: its id in the low 16 bits, and above them
+   * the id of a shared log and the flags {@code CHILD} and {@code SHARED_LOG}. The latter is the
+   * sign bit, so a negative number means a shared log. A log or parent must have a lower id than
+   * the partition.
+   */
   static List<PartitionEntry> partitions(ByteReader in) throws FormatException {
     return CodecSupport.list(
         in,

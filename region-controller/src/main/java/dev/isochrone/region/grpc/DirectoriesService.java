@@ -68,7 +68,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The gRPC service {@code isochrone.internal.v1.Directories}; delegates to {@link ControlPlane}.
+ * The controller's end of the gRPC service {@code isochrone.internal.v1.Directories}. Nodes fetch
+ * the directory here, and pass on changes of tables, domains and regions. Other controllers submit
+ * commands, and fetch copies of the global directory. The work is delegated to {@link ControlPlane}
+ * and the classes of the features.
  */
 public final class DirectoriesService {
 
@@ -88,8 +91,8 @@ public final class DirectoriesService {
    *
    * @param channels connections to other servers
    * @param certificateExpires when this controller's certificate expires; empty without TLS
-   * @param votes those of both directories, for the status of nodes
-   * @param stalls those of all controllers, for the same
+   * @param votes the voters of both directories, which nodes show in their status
+   * @param stalls the stalled work of all controllers, which nodes show in their status
    */
   public DirectoriesService(
       ControlPlane controlPlane,
@@ -205,6 +208,10 @@ public final class DirectoriesService {
         DirectoriesService::toAnswer);
   }
 
+  /**
+   * Answers a node's request for the directory. A refusal is returned at once. Otherwise the
+   * request may wait for a newer directory than the node has, and is then checked again.
+   */
   private CompletableFuture<Outcome<FetchAnswer>> fetch(FetchRequest request)
       throws RefusedException {
     Optional<ClusterId> cluster = ClusterIds.readOptional(request.getClusterId());
@@ -221,6 +228,10 @@ public final class DirectoriesService {
         .thenApply(_ -> controlPlane.fetch(cluster, known).map(view -> answer(view, request)));
   }
 
+  /**
+   * Answers with the versions alone if the node has this directory, and needs nothing else. A node
+   * that lacks the controllers' encoded states gets the full answer, if there are states to send.
+   */
   private FetchAnswer answer(DirectoryView view, FetchRequest request) {
     boolean isKnown =
         request.getKnownGlobal() == view.globalVersion()
@@ -297,7 +308,10 @@ public final class DirectoriesService {
     return dev.isochrone.api.v1.TableAnswer.newBuilder().setTable(answer.getTable()).build();
   }
 
-  /** The table after a change. If the command was repeated, it may have been dropped. */
+  /**
+   * Answers with the table as it is after a change. If the command was a repetition, the table may
+   * have been dropped meanwhile.
+   */
   private static CompletableFuture<Outcome<TableAnswer>> tableAfter(
       CompletableFuture<Outcome<GlobalDirectoryState>> change, TableName name) {
     return change.thenApply(outcome -> outcome.flatMap(state -> toTableAnswer(state, name)));
@@ -317,6 +331,11 @@ public final class DirectoriesService {
                 .build());
   }
 
+  /**
+   * Sends another controller the global directory, unless it has this version. If the caller names
+   * the checksums of its tables and its annex, it gets only the changes of the tables, and the
+   * annex only if that differs.
+   */
   private CompletableFuture<Outcome<MirrorAnswer>> mirror(MirrorRequest request) {
     Duration wait = Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()));
     return waits

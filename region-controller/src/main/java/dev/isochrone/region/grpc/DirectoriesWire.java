@@ -67,8 +67,8 @@ public final class DirectoriesWire {
   private static final GlobalDirectoryCommandCodec COMMANDS = new GlobalDirectoryCommandCodec();
 
   /**
-   * The size up to which servers of earlier releases get the states, within their limit of a
-   * message.
+   * While servers of earlier releases may run, nodes get the encoded directories only up to this
+   * size, so that the answer stays within those servers' limit for a message.
    */
   private static final int STATES_BYTES_MAX = 1 << 20;
 
@@ -178,7 +178,12 @@ public final class DirectoriesWire {
     return positions;
   }
 
-  /** What the nodes of a region get. */
+  /**
+   * What the nodes of a region get: the view that they use, and both directories in the
+   * controllers' own encoding. A restore reads these encoded states back from the nodes. If the
+   * format level allows it, the global state is sent without its tables and its annex, which travel
+   * apart.
+   */
   static FetchedDirectory toCopy(DirectoryView view, Region region) {
     boolean isApart = FormatFeature.TABLES_APART.isOn(view.global().formatLevel());
     FetchedDirectory.States states =
@@ -205,6 +210,7 @@ public final class DirectoriesWire {
     return ANNEX_CHECKSUMS.apply(ANNEXES.apply(state));
   }
 
+  /** The answer for a node that is up to date: the versions, without a directory. */
   static FetchAnswer current(DirectoryView view, Region region) {
     return FetchAnswer.newBuilder()
         .setGlobalVersion(view.globalVersion())
@@ -241,7 +247,10 @@ public final class DirectoriesWire {
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
   }
 
-  /** A table that exists keeps its attributes, so that its creation can be repeated at any time. */
+  /**
+   * The attributes that apply where a request to create a table names none. If the table exists,
+   * they are its present ones, so that its creation can be repeated at any time.
+   */
   private static TableAttributes defaultAttributes(TableSpec table, GlobalDirectoryState state) {
     TableSpec existing = state.tables().get(table.name());
     if (existing != null) {
@@ -274,7 +283,10 @@ public final class DirectoriesWire {
             : next);
   }
 
-  /** A caller names the column of a ttl, and the directory stores its field. */
+  /**
+   * Replaces the SQL name of a ttl's column by the name of its stored field, which the directory
+   * keeps. A name that is no column of SQL stays as it is.
+   */
   private static Ttl byField(TableSpec table, Ttl ttl) throws RefusedException {
     ColumnView view = ColumnView.of(table);
     if (ttl.column().filter(view::isKnown).isEmpty()) {

@@ -27,9 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the open cuts of failovers through their stages, while this controller leads the global
- * directory. It records the least resolved timestamp of the heirs' partitions as the cut, and
- * records the end once all their leaders have reverted. Thread-safe; never blocks.
+ * Takes the open cuts of failovers through their two stages, while this controller leads the global
+ * directory. A cut is the time to which the heirs revert the failed region's writes, so that no
+ * transaction is torn. Both stages ask the leaders of all partitions of the heirs:
+ *
+ * <ol>
+ * <li>Each leader answers up to which time it has the failed region's transactions. The earliest
+ * answer is recorded as the time of the cut.
+ * <li>Each leader reverts the later writes, and answers with a time after that work. The latest
+ * answer is recorded as the end of the cut.
+ * </ol>
+ *
+ * <p>Thread-safe; never blocks.
  */
 final class CutDriver extends OperationDriver<AdvanceCut> {
   private static final Logger LOG = LoggerFactory.getLogger(CutDriver.class);
@@ -61,7 +70,10 @@ final class CutDriver extends OperationDriver<AdvanceCut> {
         .thenApply(answers -> decide(directory, cut, answers));
   }
 
-  /** An heir that is lost, or failed over in turn, would never answer. */
+  /**
+   * The regions that have inherited rows of transactional tables in the cut's failover. It leaves
+   * out an heir that is lost, or failed over in turn, because that heir would never answer.
+   */
   private static List<RegionEntry> heirs(Directory directory, Cut cut) {
     Set<Region> homes =
         directory.tables().values().stream()
@@ -85,7 +97,10 @@ final class CutDriver extends OperationDriver<AdvanceCut> {
         .thenApply(answers -> times(heir.region(), answers));
   }
 
-  /** The times of answers that cover all slots. Splits and merges may be ahead of the layout. */
+  /**
+   * The times in an heir's answers, if these cover all slots, and otherwise the obstacle. It counts
+   * slots instead of partitions, because splits and merges may be ahead of the known layout.
+   */
   static Outcome<List<HlcTimestamp>> times(Region heir, List<Outcome<CutAnswer>> answers) {
     BitSet slots = new BitSet();
     List<HlcTimestamp> times = new ArrayList<>();

@@ -11,18 +11,25 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Finds out from successive surveys whether a failover to a region would keep all commits that
- * directories before a home version have routed. Not thread-safe.
+ * Finds out whether a region could inherit a home's rows without losing any commit from before a
+ * home version, that is, any commit that an older directory has routed. It needs successive surveys
+ * of the nodes. Not thread-safe.
  *
- * <p>The version's freeze brings the rows of these commits. But they may have committed after the
- * freeze, so a cut could revert them until all that had arrived by then is resolved.
+ * <p>Once the heir has received the home's freeze of that version, it has the rows of these
+ * commits. But they may have committed with a time after the freeze, so a cut could still revert
+ * them. So the first survey that shows the freeze sets a <b>barrier</b>: the heir's latest frontier
+ * of the home. The commits are safe once the heir has resolved the home's transactions up to the
+ * barrier.
  */
 final class EarlierCommits {
   private record Question(Region heir, Region home, int version) {}
 
-  /** None of the commits is later than its barrier. */
+  /** The barrier for each question that was asked. None of the commits is later than it. */
   private final Map<Question, HlcTimestamp> barriers = new HashMap<>();
 
+  /**
+   * Whether all partitions of the heir are known to have the home's commits from before a version.
+   */
   boolean areIn(RegionEntry heir, Region home, int version, List<NodeStatus> nodes) {
     if (FailoverEnder.findLacking(heir, home, from -> from.receivedFreeze() >= version, nodes)
             .isPresent()

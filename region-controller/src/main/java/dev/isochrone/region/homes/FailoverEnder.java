@@ -30,11 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends failovers while this controller leads the global directory, once the other regions have all
- * that the failed region wrote, and it has caught up with them. Thread-safe; never blocks.
+ * Ends failovers while this controller leads the global directory. A failover ends once the other
+ * regions have all that the failed region wrote, and it has caught up with them. Thread-safe; never
+ * blocks.
  *
  * <p>Writes don't wait for a failed-over region, so it must get them before it can be an heir. Like
- * a replica that rejoins Kafka's in-sync set, it first counts again, and then catches up:
+ * a replica that rejoins Kafka's in-sync set, it returns in two steps. First it <b>counts</b>
+ * again: write concerns, commits and DDL wait for it, from a new home version on. Then it catches
+ * up with the commits from before that version.
  *
  * <pre>
  *   the region   if it                                                 then it
@@ -51,12 +54,17 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   private final DepartureCalls calls;
 
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
+  /** Whether this controller has been a follower since its last attempt. */
   private final AtomicBoolean hasFollowed = new AtomicBoolean();
 
   // Accessed by the running attempt only.
   private final EarlierCommits earlierCommits = new EarlierCommits();
 
-  /** A home version at which each region counted. Later DDL must not make it begin again. */
+  /**
+   * For each returning region, the home version at which this leader first checked its commits. The
+   * region must have the commits from before it. It is remembered because DDL keeps raising the
+   * home version, which must not restart the wait.
+   */
   private final Map<Region, Integer> returnedAt = new HashMap<>();
 
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
@@ -104,6 +112,10 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     return failed + " has not handed its late writes to " + receiver + " yet";
   }
 
+  /**
+   * The next step of the first failed-over region that can take one, by the table in the class
+   * comment. Below the format level for returning regions, a failover ends in one step.
+   */
   private Outcome<HomeCommand> stepOfFirst(GlobalDirectoryState state, List<NodeStatus> nodes) {
     Directory directory = state.directory();
     HomeVersions versions = directory.overrides().versions();
@@ -155,7 +167,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   }
 
   /**
-   * Finds a region that has commits which did not wait for the failed one, and which it could lose.
+   * Says which serving region has commits that did not wait for the failed region, and that would
+   * be lost if the failed region inherited now. It asks about all regions and then takes the first,
+   * because each question sets a barrier in {@link EarlierCommits}.
    */
   private Optional<String> findUnresolved(
       Directory directory, Region failed, List<NodeStatus> nodes) {
@@ -169,8 +183,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   }
 
   /**
-   * Finds a partition that is not known to have received the failed region's freeze. A follower's
-   * word counts too, because it has applied only what is committed. Pure.
+   * Finds a partition of a serving region that is not known to have received the failed region's
+   * freeze, and so all its late writes. A follower's status counts too, because a follower has
+   * applied only what is committed. Pure.
    */
   static Optional<String> findObstacle(
       Directory directory, Region failed, int version, List<NodeStatus> nodes) {
@@ -184,7 +199,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
 
   /**
    * Finds a partition of the failed region that may lack what loads and new indexes have written
-   * without it. The region must not become an heir then. Both end with a new home version. Pure.
+   * without it. The region must not become an heir then. Loads and new indexes end with a new home
+   * version, so the partition needs the other regions' freezes of the present version. There is
+   * nothing to check if that is still the version of the failover. Pure.
    */
   static Optional<String> findBehind(Directory directory, Region failed, List<NodeStatus> nodes) {
     HomeVersions versions = directory.overrides().versions();
@@ -199,6 +216,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
         .findFirst();
   }
 
+  /** The regions that are neither lost nor failed over. With version 1, any failover counts. */
   private static List<RegionEntry> serving(Directory directory) {
     return DepartureCalls.survivors(directory).stream()
         .filter(region -> !directory.overrides().versions().isForced(region.region(), 1))
@@ -236,7 +254,10 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     return Optional.empty();
   }
 
-  /** With the children of splits that the global directory has not heard of yet. */
+  /**
+   * The ids of a region's partitions. They include the children of splits that replicas report, but
+   * that the global directory has not heard of yet.
+   */
   private static Set<Integer> partitions(Layout layout, List<ReplicaStatus> replicas) {
     Set<Integer> ids = new TreeSet<>();
     layout.partitions().forEach(partition -> ids.add(partition.id()));

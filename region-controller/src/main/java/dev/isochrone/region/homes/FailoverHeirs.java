@@ -24,7 +24,9 @@ public final class FailoverHeirs {
   private FailoverHeirs() {}
 
   /**
-   * The tables with rows in the region, and those with rows that may still be on their way from it.
+   * The heir for each table that has rows in the region. It also lists the tables whose rows have
+   * moved away from the region, with their present home, because their last writes may still be on
+   * their way.
    *
    * @param state before the failover
    */
@@ -69,8 +71,8 @@ public final class FailoverHeirs {
   }
 
   /**
-   * Refuses to forget a region if a failover would keep its transactions whole, or late writes out
-   * of its rows.
+   * Refuses to forget a lost region that should be failed over first. That is so if a failover
+   * would keep its transactions whole, or would keep late writes out of rows that it has inherited.
    */
   public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {
     Directory directory = state.directory();

@@ -39,15 +39,25 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Applies the commands that change homes. Each change raises the home version, which the moved rows
- * take as their epoch. The partitions do the rest: a new home serves the rows once it has the
- * freezes of their former homes. Pure functions.
+ * Applies the commands that change homes: moves, failovers and failbacks, and the later steps of a
+ * failover. Pure functions.
+ *
+ * <p>Rows move by <b>scope</b>: a key, a value of the home column, or all rows that the table's
+ * rule gives to one region. Each move raises the home version, which the moved rows take as their
+ * epoch. The partitions do the rest: a new home serves the rows once it has the freezes of their
+ * former homes.
+ *
+ * <p>A failover moves all scopes of a region, and notes that region in their {@code takenFrom}. A
+ * failback returns the scopes with that note. For example, after eu-west has failed over to
+ * us-east, and us-east to ap-south, the list is [eu-west, us-east]. A failback of us-east leaves
+ * [eu-west].
  */
 final class HomeChanges {
   private final GlobalDirectoryState state;
   private final MovedHomes homes;
   private final HomeScopes scopes;
   private final HomeChecks checks;
+  /** The home versions with the number that a change would get. */
   private final HomeVersions next;
 
   HomeChanges(GlobalDirectoryState state) {
@@ -71,6 +81,7 @@ final class HomeChanges {
     };
   }
 
+  /** Makes a change, unless the history shows that this request has made it before. */
   private CommandResult<GlobalDirectoryState> once(
       HomeRequest request, Supplier<CommandResult<GlobalDirectoryState>> change) {
     return homes.changeBy(request.id()).isPresent()
@@ -142,6 +153,11 @@ final class HomeChanges {
         .toList();
   }
 
+  /**
+   * Gives each scope of the region to its table's heir, and marks the region as failed over. The
+   * rows of a table without an heir stay. If the region's cut is open, an order to keep all only
+   * changes that cut.
+   */
   private CommandResult<GlobalDirectoryState> failOver(FailOver command) {
     Region region = command.region();
     HomeRequest request = command.request();
@@ -164,7 +180,8 @@ final class HomeChanges {
         for (MovedScope each : homed) {
           List<Region> takenFrom = new ArrayList<>(each.takenFrom());
           takenFrom.add(region);
-          // The heir has its rows again, so its failback has nothing to undo.
+          // If an earlier failover took these rows from the heir itself, the heir now has them
+          // back. So the list ends before the heir, whose failback has nothing to undo.
           after.add(
               moved(
                   each,
@@ -203,7 +220,11 @@ final class HomeChanges {
     return marked.with(command.keepsAll() ? cut.withTime(HlcTimestamp.MAX) : cut);
   }
 
-  /** A failed region misses intents, so the end of its failover must not make it a standby. */
+  /**
+   * The choices of standbys, in which all other regions avoid this one. A failed region has missed
+   * the intents that commits leave with standbys, so the end of its failover must not make it a
+   * standby.
+   */
   private SortedMap<Region, StandbyChoice> avoiding(Region failed) {
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>(next.standbys());
     if (StandbyPolicy.hasChoices(state)) {
@@ -217,6 +238,7 @@ final class HomeChanges {
   }
 
   private CommandResult<GlobalDirectoryState> choose(ChooseStandbys command) {
+    // A change of standbys that begins now names the next home version, which must then exist.
     boolean begins =
         command.choices().values().stream().anyMatch(choice -> choice.since() == next.current());
     return command.version() == state.version()
@@ -224,6 +246,10 @@ final class HomeChanges {
         : CommandResult.done(state);
   }
 
+  /**
+   * Records that a region has lost writes, for example by starting from older disks. The record is
+   * a cut that reverts nothing, and has already ended.
+   */
   private CommandResult<GlobalDirectoryState> recordLoss(HomeCommand.RecordLoss loss) {
     Cut cut = Cut.begin(loss.region(), next.current()).withTime(HlcTimestamp.MAX);
     return isDue(loss)
@@ -232,7 +258,9 @@ final class HomeChanges {
   }
 
   /**
-   * The record would replace an open cut, so the region repeats its report until that has ended.
+   * Whether the loss needs a record now. A loss that is already known needs none. The record would
+   * also replace an open cut, so it waits, and the region repeats its report until that cut has
+   * ended.
    */
   private boolean isDue(HomeCommand.RecordLoss loss) {
     HomeVersions versions = homes.versions();
@@ -242,6 +270,7 @@ final class HomeChanges {
     return !versions.hasLoss(loss.region(), loss.before());
   }
 
+  /** Sets the time of an open cut to the maximum, so that the heirs revert nothing. */
   private CommandResult<GlobalDirectoryState> keepAll(Cut open) {
     Cut none = open.withTime(HlcTimestamp.MAX);
     return none.equals(open) ? CommandResult.done(state) : commit(homes.versions().with(none));
@@ -258,6 +287,10 @@ final class HomeChanges {
             cut.at().isEmpty() ? cut.withTime(advance.time()) : cut.withEnd(advance.time())));
   }
 
+  /**
+   * Notes that a failed-over region is returning, so that writes wait for it again, or takes that
+   * back. Only the former raises the home version. A command for another failover changes nothing.
+   */
   private CommandResult<GlobalDirectoryState> count(HomeCommand.CountRegion count) {
     SortedSet<Region> returning = new TreeSet<>(next.returning());
     if (!Integer.valueOf(count.version()).equals(next.failovers().get(count.region()))
@@ -272,9 +305,12 @@ final class HomeChanges {
   }
 
   /**
-   * The heirs of a pending departure must not change, and failed-over regions are none. After a
-   * cut, the end raises the home version: other regions then wait for the heirs' freezes, and so
-   * for their rewrites, before they serve snapshots.
+   * Ends a failover, unless its cut is open or the region does not count again yet. It is refused
+   * during a departure: failed-over regions are no heirs, so the end could change the heirs of the
+   * departing region.
+   *
+   * <p>After a cut, the end raises the home version. Other regions then wait for the heirs'
+   * freezes, and so for their rewrites, before they serve snapshots.
    */
   private CommandResult<GlobalDirectoryState> end(EndFailover end) {
     if (!Integer.valueOf(end.version()).equals(homes.versions().failovers().get(end.region()))
@@ -355,6 +391,7 @@ final class HomeChanges {
     return refusal.isPresent() ? new CommandResult<>(state, refusal) : change.get();
   }
 
+  /** The regions of a list that precede one region; all if the list lacks it. */
   private static List<Region> before(List<Region> regions, Region end) {
     return regions.stream().takeWhile(region -> !region.equals(end)).toList();
   }

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Says why homes can't change. Pure functions.
+ * The checks before a move, failover or failback. Each returns the refusal, or empty if the change
+ * may go ahead. Pure functions.
  *
  * @param directory that of the state
  */
@@ -61,7 +62,11 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
                 : Optional.empty());
   }
 
-  /** Checks an orderly move, whose new home waits for all former ones. */
+  /**
+   * Checks an orderly move, whose new home waits for all former ones. The new home must be in the
+   * rows' residency domain, and keep its copies in the same regions as the present home. No region
+   * whose last writes it would need may be failed over.
+   */
   Optional<Refusal> checkMove(Operation operation, TableSpec table, MovedScope present, Region to) {
     Optional<Refusal> refusal =
         checkTarget(operation, to).or(() -> operation.checkRelocation(state, table));
@@ -133,7 +138,10 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
                 others));
   }
 
-  /** Refuses heirs that may lack what DDL wrote without them, in any former home of the rows. */
+  /**
+   * Refuses an heir that any former home of the rows has <b>barred</b>: DDL went on while the heir
+   * was away, so it may lack what that DDL wrote.
+   */
   Optional<Refusal> checkNotBarred(Region failed, List<MovedScope> inherited) {
     for (MovedScope rows : inherited) {
       for (Region former : rows.former().keySet()) {

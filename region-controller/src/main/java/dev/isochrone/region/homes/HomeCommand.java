@@ -36,10 +36,11 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
 
   /**
    * Moves all rows of a region to heirs that don't wait for it, and marks it as failed over. While
-   * it is marked, another request only moves what it has got since, such as new tables.
+   * it is marked, another request only moves the rows that it has got since, such as those of new
+   * tables.
    *
    * @param heir the new home, in tables that allow it
-   * @param keepsAll the heirs revert nothing, also if their cut has begun
+   * @param keepsAll the heirs revert nothing, even if their cut has begun
    */
   record FailOver(HomeRequest request, Region region, Optional<Region> heir, boolean keepsAll)
       implements HomeCommand {}
@@ -53,9 +54,11 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
   record AdvanceCut(Cut cut, int homeVersion, HlcTimestamp time) implements HomeCommand {}
 
   /**
-   * Lets writes wait for a failed-over region again, and raises the home version; or undoes that.
+   * Lets writes wait for a failed-over region again, and raises the home version. If {@code counts}
+   * is false, writes stop waiting for the region instead.
    *
-   * @param version the home version of the failover; nothing changes if the mark has another one
+   * @param version the home version of the failover; nothing changes if the region's open failover
+   * has another one
    */
   record CountRegion(Region region, int version, boolean counts) implements HomeCommand {}
 
@@ -67,14 +70,20 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
   record EndFailover(Region region, int version) implements HomeCommand {}
 
   /**
-   * Replaces the choices of all regions, and raises the home version if a change begins.
+   * Replaces the choices of standbys of all regions, and raises the home version if a change of
+   * standbys begins.
    *
-   * @param version of the directory on which they are based; nothing changes if it has another one
+   * @param version of the directory on which the choices are based; nothing changes if it has
+   * another one
    */
   record ChooseStandbys(long version, SortedMap<Region, StandbyChoice> choices)
       implements HomeCommand {}
 
-  /** Records that a region has lost writes before a time, unless another partition has said so. */
+  /**
+   * Records that a region has lost writes that are older than a time, as after a start from older
+   * disks. All sequences then jump, because the region may have forgotten values that it handed
+   * out. Changes nothing if another partition has reported the loss.
+   */
   record RecordLoss(Region region, HlcTimestamp before, HlcTimestamp now) implements HomeCommand {}
 
   /** Moves back what failovers took from a region, except what was moved on purpose since. */

@@ -48,7 +48,10 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
     return controlPlane.withConfirmed(cluster, state -> completedFuture(list(state, table)));
   }
 
-  /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
+  /**
+   * Applies the command to a copy of the state first. A command that is refused or changes nothing
+   * then never reaches the log, which the first release may still read.
+   */
   private CompletableFuture<Outcome<HomeMove>> move(GlobalDirectoryState state, ScopeMove move) {
     HomeRequest request;
     try {
@@ -75,9 +78,10 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
   }
 
   /**
-   * What the request did to this state.
+   * The answer to a request, from the change that the state's history has for it. Without such a
+   * change, the rows were already in their new home.
    *
-   * @param committed the newest home version that exists
+   * @param committed the newest home version that exists. The state of a dry run is one ahead of it
    */
   private static Outcome<HomeMove> result(
       GlobalDirectoryState state, ScopeMove move, int committed) {

@@ -25,10 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the steps that grant leases and fail regions over, one at a time. A step runs after an entry
- * of the global directory's log that was proposed after the step arrived. So a majority has
- * confirmed this leader, and the outcome of every earlier step is in the state. Steps that wait
- * together share one entry. Thread-safe; never blocks.
+ * Runs the steps that grant leases and fail regions over, one at a time, and only on a confirmed
+ * leader of the global directory. A deposed leader must not grant a lease that its successor does
+ * not know of.
+ *
+ * <p>Steps wait in a queue. A <b>round</b> takes the waiting steps, sends an entry without effect
+ * through the directory's log, and then runs them. That entry was proposed after the steps arrived.
+ * So a majority has confirmed this leader since then, and the outcome of every earlier step is in
+ * the state. Thread-safe; never blocks.
  */
 final class LeaderRounds {
 
@@ -87,7 +91,7 @@ final class LeaderRounds {
   /**
    * Creates an instance without steps.
    *
-   * @param upkeep ends each round in which no step may propose
+   * @param upkeep runs at the end of each round in which no step may propose a command
    */
   LeaderRounds(
       ControlPlane controlPlane, Ticker ticker, Function<Round, CompletableFuture<?>> upkeep) {
@@ -169,7 +173,10 @@ final class LeaderRounds {
             });
   }
 
-  /** A step that may propose is the last one, because the state after it may be unknown. */
+  /**
+   * Takes the steps of the next round. A step that may propose a command is the last of its round,
+   * because the state after it may be unknown.
+   */
   private synchronized List<Waiting<?>> takeSteps() {
     List<Waiting<?>> steps = new ArrayList<>();
     while (!waiting.isEmpty() && (steps.isEmpty() || !steps.get(steps.size() - 1).mayPropose())) {

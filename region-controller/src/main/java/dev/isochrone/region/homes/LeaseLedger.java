@@ -13,10 +13,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the leader of the global directory knows about region leases in one term. To fence a region,
- * the leader grants it no more leases, and waits 1.1 leases from the last grant. A new leader
- * counts from its first round. It uses no connection, thread or clock; times are nanoseconds of one
- * monotonic clock. Not thread-safe.
+ * What the leader of the global directory knows about region leases in one Raft term: when each
+ * region last renewed its lease, and which regions get no more.
+ *
+ * <p>Before a failover, the leader <b>revokes</b> the region: it grants it no more leases. The
+ * region is <b>fenced</b> once 1.1 leases have passed since its last grant, because none of its
+ * nodes can have a lease then. With leases of 8 s, that takes 8.8 s. A new leader does not know the
+ * grants of its predecessor, so it counts from its own first round.
+ *
+ * <p>It uses no connection, thread or clock; times are nanoseconds of one monotonic clock. Not
+ * thread-safe.
  */
 final class LeaseLedger {
   /** The leader waits a tenth longer than a lease, because clocks run at different speeds. */
@@ -33,7 +39,10 @@ final class LeaseLedger {
   private final long electionNanos;
   private final Map<Region, Renewals> renewals = new HashMap<>();
 
-  /** From when the silence of a region counts until its first renewal. A region can join later. */
+  /**
+   * For each region, the time from which its silence counts until its first renewal. The times
+   * differ, because a region can join during the term.
+   */
   private final Map<Region, Long> expectedSince = new HashMap<>();
 
   private final Map<NodeId, Integer> obeyed = new HashMap<>();
@@ -51,8 +60,8 @@ final class LeaseLedger {
   }
 
   /**
-   * Returns whether a region gets a lease. A majority must have confirmed this term since the
-   * request arrived.
+   * Grants a region a lease and notes the renewal, unless the region is revoked. Returns whether it
+   * has. A majority must have confirmed this term since the request arrived.
    */
   boolean grant(Region region, LeasePolicy policy, long nowNanos) {
     if (revoked.containsKey(region)) {
@@ -85,7 +94,7 @@ final class LeaseLedger {
     revoked.remove(region);
   }
 
-  /** Ends the revocation by a refused order, but not that by another order. */
+  /** Ends the revocation that a refused order has begun. A revocation by another order stays. */
   void withdraw(FailoverOrder order) {
     revoked.remove(order.region(), order);
   }
@@ -135,10 +144,12 @@ final class LeaseLedger {
   }
 
   /**
-   * Whether the leases of all regions but the leader's have run out. Their nodes may be unable to
-   * connect to this leader, although its own connections work. A single silent region is more
-   * likely dead. A successor in one of those regions finds its own region silent too, or else has
-   * solved the problem, so the lead does not keep moving.
+   * Whether this leader should resign: only its own region renews, and the leases of all others
+   * have run out. Their nodes may be unable to connect to this leader, although its own connections
+   * work. That needs two other regions or more, because a single silent region is more likely dead.
+   *
+   * <p>The lead does not keep moving. A successor in one of the silent regions either finds its own
+   * region silent too, and so stays, or has solved the problem.
    *
    * @param regions all that have rows
    */
@@ -151,14 +162,18 @@ final class LeaseLedger {
   }
 
   /**
-   * The loss of the leader's region must not take longer than that of any other. So the election
-   * counts as silence, unless a region renews soon after it. A longer time than a lease without a
-   * leader was a wider outage, after which each region gets the whole time. Fences ignore this.
+   * The time from which this leader counts silence for automatic failovers. If the former leader's
+   * region has failed, its failover must not take longer than any other. So the election counts as
+   * silence, unless a region renews soon after it.
+   *
+   * <p>If there was no leader for longer than a lease, the outage was wider, and silence counts
+   * only from the first round. The wait for a revoked region's lease never uses this time.
    */
   private long electionStart(LeasePolicy policy) {
     return electionNanos <= length(policy) ? beganNanos - electionNanos : beganNanos;
   }
 
+  /** Whether a region has a lease now, and has renewed it without a gap for the given duration. */
   private boolean isSteady(Region region, LeasePolicy policy, long duration, long nowNanos) {
     Renewals known = renewals.get(region);
     return known != null

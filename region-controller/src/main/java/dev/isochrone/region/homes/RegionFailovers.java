@@ -48,9 +48,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails regions over and back, and grants the leases that fence them. While leases are in force, a
- * failover is proposed only after the last lease of the region has run out. Only the leader of the
- * global directory answers. Thread-safe; never blocks.
+ * Fails regions over and back, and grants the region leases that keep a failed region from writing.
+ * Only the leader of the global directory answers. Thread-safe; never blocks.
+ *
+ * <p>While leases are in force, a failover is proposed only after the region's last lease has run
+ * out. The operator's request then revokes the region in the {@link LeaseLedger}, and is answered
+ * with the stage {@code FENCING}. Once the lease has run out, {@code upkeep} or a repeated request
+ * commits the failover. Without leases, the operator must state that the region is isolated, and
+ * the failover is committed at once.
+ *
+ * <p>{@link LeaderRounds} orders the grants and failovers. After a failover, {@link CutDriver} lets
+ * the heirs revert torn transactions, and {@link FailoverEnder} ends the failover when the region
+ * is back.
  */
 public final class RegionFailovers {
   private static final Logger LOG = LoggerFactory.getLogger(RegionFailovers.class);
@@ -129,12 +138,14 @@ public final class RegionFailovers {
   }
 
   /**
-   * Confirms a node's directory, and with that renews its lease.
+   * Renews a node's lease, unless its region is lost or about to be failed over.
    *
    * @param obeyed the version of the lease policy that the node obeys
-   * @param knownVersion of the node's global directory. If that is a restored one, the leader of
-   *     the former majority grants no more leases
-   * @return the home version of the region's last failover; 0 if there was none
+   * @param knownVersion the version of the node's global directory. If that directory is a restored
+   * one, the leader of the former majority learns here that it is outdated, and grants no more
+   * leases
+   * @return the home version of the region's last failover, which the node's directory must have
+   * before it serves; 0 if there was none
    */
   public CompletableFuture<Outcome<Integer>> renew(
       ClusterId cluster, Region region, NodeId node, int obeyed, long knownVersion) {
@@ -215,6 +226,11 @@ public final class RegionFailovers {
     return new LeaseState(policy, ledger.unaware(policy, nodes));
   }
 
+  /**
+   * Tries an order on a copy of the state. The plan has the stage {@code DONE} if the order would
+   * change nothing, if the region was failed over since the caller's preview, or if the order
+   * concerns only an open cut.
+   */
   private Outcome<FailoverPlan> plan(GlobalDirectoryState state, FailoverRequest request) {
     FailoverOrder order = request.order();
     // A removal waits for an open cut, so it must not keep the operator from asking about the cut.
@@ -263,7 +279,10 @@ public final class RegionFailovers {
                     plan.cutWaitsFor())));
   }
 
-  /** A refused order is withdrawn, so that it can't take effect when the lease has run out. */
+  /**
+   * Plans a failover and takes its next step. If the plan is refused, an earlier revocation by the
+   * same order is withdrawn, so that the order can't take effect when the lease has run out.
+   */
   private CompletableFuture<Outcome<FailoverPlan>> planAndExecute(
       Round round, FailoverRequest request) {
     Outcome<FailoverPlan> planned = plan(round.state(), request);
@@ -309,7 +328,12 @@ public final class RegionFailovers {
             outcome -> outcome.map(after -> describe(order, Stage.DONE, plan.tables(), after)));
   }
 
-  /** Runs with each renewal, and once in a lease if there is none. */
+  /**
+   * What the leader does by itself. It runs with each renewal, and once in a lease if there is
+   * none. It puts a new lease policy in force once all nodes obey it, resigns if other regions
+   * can't reach it, revokes a silent region for an automatic failover, and commits the failover of
+   * a region whose lease has run out.
+   */
   private CompletableFuture<?> upkeep(Round round) {
     GlobalDirectoryState state = round.state();
     LeasePolicy policy = state.leases();
@@ -339,6 +363,10 @@ public final class RegionFailovers {
         : CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * Proposes a failover. The region stays revoked if the outcome is unknown, because the failover
+   * may still take effect.
+   */
   private CompletableFuture<Outcome<GlobalDirectoryState>> commit(
       Round round, FailoverOrder order) {
     return unless(
@@ -374,14 +402,20 @@ public final class RegionFailovers {
     return new FailOver(newRequest(state), order.region(), order.heir(), order.keepsAll());
   }
 
-  /** Each change of homes raises the version, so no request in the history has this id. */
+  /**
+   * A request with a new id. The id contains the present home version, and each change of homes
+   * raises that version, so no request in the history has the same id.
+   */
   private HomeRequest newRequest(GlobalDirectoryState state) {
     long millis = clock.millis();
     String id = "failovers-" + homeVersion(state) + "-" + requests.incrementAndGet();
     return new HomeRequest(id, homeVersion(state), Instant.ofEpochMilli(millis));
   }
 
-  /** After its end, the history remembers a failover long enough for a paused request. */
+  /**
+   * The home version of a region's last failover; 0 if none is known. A failover that has ended is
+   * found in the history of homes, which remembers it long enough for a paused request.
+   */
   private static int lastFailover(GlobalDirectoryState state, Region region) {
     return state.homes().history().stream()
         .filter(change -> change.reason() == MoveReason.FAILOVER && change.from().contains(region))

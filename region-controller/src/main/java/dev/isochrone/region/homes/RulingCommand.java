@@ -9,14 +9,19 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Rulings;
 
 /**
- * Decides transactions in doubt: the first ruling wins. The package {@code
- * dev.isochrone.zone.transaction.recovery} has the whole protocol. Only transactions of format
- * level 5 cause these commands.
+ * Decides a transaction in doubt. A partition that can't learn the outcome proposes one, and the
+ * first proposal that the global directory records becomes the <b>ruling</b> for all. The package
+ * {@code dev.isochrone.zone.transaction.recovery} has the whole protocol. Only transactions of
+ * format level 5 cause these commands.
  */
 public sealed interface RulingCommand extends GlobalDirectoryCommand.Feature {
   TransactionId id();
 
-  /** Records a ruling, unless the transaction has one, or may have had one. */
+  /**
+   * Records a ruling, unless the transaction has one, or may have had one that the directory has
+   * forgotten. That is possible if any ruling was dropped since the proposer last asked, or if the
+   * directory was restored, which shows as a jump of the home version.
+   */
   record Propose(Ruling.Proposal proposal) implements RulingCommand {
     @Override
     public TransactionId id() {

@@ -28,10 +28,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces standbys that are away or behind, while this controller leads the global directory.
- * Commits over regions wait for the standbys, so they fail until then. Thread-safe; never blocks.
+ * Commits over regions wait for the standbys, so they fail until such a standby is replaced.
+ *
+ * <p>Ten times within the patience, it surveys the nodes, lets a {@link StandbyPolicy} choose for
+ * each region, and proposes the choices if they have changed. Thread-safe; never blocks.
  */
 public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
-  /** Longer than an election or the restart of a link. */
+  /**
+   * How long a region may lag before it counts as away: longer than an election or the restart of a
+   * link.
+   */
   public static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(StandbyDriver.class);
@@ -57,7 +63,10 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
     this.pause = TimeLimit.in(patience, ticker);
   }
 
-  /** Notes that DDL waits for regions. Without that, no region is barred from inheriting. */
+  /**
+   * Notes that DDL is waiting for regions to pass a fence. Only after such a call may the next
+   * survey bar a region that is away: DDL then goes on without it, and it must not inherit rows.
+   */
   public void onFence() {
     hasSeenFence.set(true);
   }

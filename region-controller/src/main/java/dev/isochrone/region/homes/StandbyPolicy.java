@@ -23,8 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the standbys of one region from surveys of the nodes. During a change, commits use both
- * the present and the next standbys. Not thread-safe.
+ * Chooses the standbys of one region from surveys of the nodes. A <b>choice</b> names the regions
+ * that a failover of this region <b>avoids</b> as heirs, and the standbys follow from that. For
+ * example, if us-east is away, eu-west avoids it, and its standby becomes ap-south.
+ *
+ * <p>A change has two steps. In between, commits use both the present and the next standbys, so
+ * that the default heirs have all commits at every moment. Not thread-safe.
  *
  * <pre>
  *   choice    if                                                then
@@ -34,8 +38,8 @@ import java.util.Set;
  *   stable    DDL needs a region that is away, and no heir      stable, and bars it
  * </pre>
  *
- * <p>DDL does not wait for a barred region, so that region may lack rows and must not inherit. It
- * returns in the same two steps as a next standby, even if it will be no standby.
+ * <p>DDL does not wait for a <b>barred</b> region, so that region may lack rows and must not
+ * inherit. It returns in the same two steps as a next standby, even if it will be no standby.
  */
 final class StandbyPolicy {
 
@@ -62,18 +66,23 @@ final class StandbyPolicy {
   }
 
   /**
-   * A decided commit keeps the regions that it waits for. A restore of the directory relies on that
-   * to find out whether the commit has ended.
+   * Whether regions may be barred now. None may while a staged commit is decided, so that the
+   * regions for which the commit waits stay the same. A restore of the directory relies on that to
+   * find out whether the commit has ended.
    */
   static boolean canBar(GlobalDirectoryState state) {
     return FormatFeature.BARRED_HEIRS.isOn(state.formatLevel())
         && state.commits().byId().values().stream().noneMatch(OpenCommit::isDecided);
   }
 
+  /**
+   * The region's next choice, by the table in the class comment; the present one if nothing is due.
+   */
   StandbyChoice choose(Directory directory, List<NodeStatus> nodes, boolean mayBar) {
     HomeVersions versions = directory.overrides().versions();
     StandbyChoice choice = versions.standbysOf(region);
-    // A new home version would restart the reverts of a cut.
+    // Nothing changes during a cut, because a new home version would restart its reverts. Nor does
+    // it while this region is failed over, or none of its nodes answers.
     if (!versions.openCuts().isEmpty()
         || versions.isFailedOver(region)
         || nodes.stream().noneMatch(node -> node.region().equals(region))) {
@@ -99,6 +108,8 @@ final class StandbyPolicy {
     }
     earlierCommits.clear();
     Set<Region> unfit = withBarredElsewhere(away, directory);
+    // A change begins if an avoided region is fit again, or a present standby is unfit. All
+    // standbys after the change must be keeping up.
     boolean begins =
         !unfit.equals(choice.avoided())
             && (!unfit.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), unfit))
@@ -110,8 +121,12 @@ final class StandbyPolicy {
   }
 
   /**
-   * The bar of a former home refuses a failover too, so this region avoids such an heir if it has
-   * another. It leaves out the regions that it bars itself, or two bars would keep each other up.
+   * The regions to avoid: those that are away, and those that other homes have barred. A failover
+   * also refuses an heir that a former home of the rows has barred, so this region avoids such an
+   * heir, provided that it has another one.
+   *
+   * <p>Regions that this region bars itself are not added. Otherwise two homes that bar the same
+   * region would each keep the other's bar from ending.
    */
   private Set<Region> withBarredElsewhere(Set<Region> away, Directory directory) {
     HomeVersions versions = directory.overrides().versions();
@@ -127,7 +142,10 @@ final class StandbyPolicy {
     return isAnyIn(instead, unfit) ? away : unfit;
   }
 
-  /** The heirs stay the same, so this needs only one step. */
+  /**
+   * Bars the regions that are away, unless they are failed over or heirs of this region. The heirs
+   * stay the same, so this needs only one step.
+   */
   private StandbyChoice barring(Set<Region> away, StandbyChoice choice, Directory directory) {
     StandbyChoice next = choice;
     for (Region other : away) {
@@ -149,7 +167,12 @@ final class StandbyPolicy {
   }
 
   /**
-   * Compares the others with the best of them, so that no clock and no stall of the sender matters.
+   * The regions that are away from this one. A region lags if it is failed over, or if it has
+   * resolved this region's transactions half a patience less far than the best other region. It is
+   * away once it has lagged for the whole patience, or at once if the choice already avoids it
+   * next.
+   *
+   * <p>Comparing with the best region means that neither a clock nor a stall of the sender matters.
    */
   private Set<Region> findAway(Directory directory, List<NodeStatus> nodes) {
     HomeVersions versions = directory.overrides().versions();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class BalanceDriver {
   private static final Logger LOG = LoggerFactory.getLogger(BalanceDriver.class);
 
-  /** The time that a report covers. */
+  /** The longest time between two rounds, which is the time that a node's report covers. */
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
 
   private static final int ROUNDS_MIN = 4;
@@ -85,6 +85,10 @@ public final class BalanceDriver {
     }
   }
 
+  /**
+   * Whether load may be balanced now: balancing is on, this controller leads the region, no region
+   * is failed over or departing, no log moves, and no node with partitions is being drained.
+   */
   private boolean isCalm(RegionDirectoryState state) {
     return intervalNanos > 0
         && directory.isLeader()
@@ -118,7 +122,11 @@ public final class BalanceDriver {
     }
   }
 
-  /** None while a split would pause its rows for the whole copy. */
+  /**
+   * What the nodes that are not leaving use of their machines. It is empty below the format level
+   * at which a split copies rows before it hands them over. That keeps the policy from splitting,
+   * which would pause the rows for the whole copy.
+   */
   private Map<NodeId, NodeUsage> usages() {
     Set<NodeId> leaving = directory.state().leaving();
     return FormatFeature.COPIES_BEFORE_HAND_OVERS.isOn(controlPlane.global().formatLevel())

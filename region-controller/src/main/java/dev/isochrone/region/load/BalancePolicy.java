@@ -22,9 +22,14 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Decides how a region evens out its load, by other leaders or by a split, and takes the steps of
- * the {@link SizePolicy}. A step is taken once every report of its time has shown it worthwhile,
- * with the same leaders and layout. Not thread-safe.
+ * Decides how a region evens out its load. Partitions on the same nodes share a Raft log, and so a
+ * leader. A <b>step</b> gives a log another leader, divides a log, splits a partition, or merges
+ * two. This class finds the steps that load calls for, and adds those of the {@link SizePolicy}.
+ * Not thread-safe.
+ *
+ * <p>Each round of reports yields <b>proposals</b>, the steps that are worthwhile now. The best one
+ * becomes the <b>plan</b>. It is taken once it has been the best in every round for its waiting
+ * time, ten minutes by default, with the same leaders and layout.
  *
  * <p>No node gets more logs to lead than its even share, so the nodes' own spreading of leaders
  * never undoes a step. If the receiver has its share, it gives a quieter log in exchange.
@@ -33,14 +38,21 @@ public final class BalancePolicy {
   /** A node is busy above this multiple of the average. */
   private static final double BUSY = 1.5;
 
-  /** Afterwards both nodes serve at most this part of what the busy one did. */
+  /**
+   * A transfer or division is worthwhile only if it leaves each side at most this part of the load
+   * that the busy side had.
+   */
   private static final double RELIEVED = 0.8;
 
-  /** A node that gives a log back, as one with a wrong clock does, is spared for this long. */
+  /**
+   * The same transfer is not repeated for this long. That spares a node which gives the log back,
+   * as one with a wrong clock does.
+   */
   static final Duration RETRY_INTERVAL = Duration.ofHours(6);
 
   /**
-   * A refused split or merge rests for this multiple of the time, so that a merge gets its turn.
+   * Any other step is not repeated for this multiple of {@code BalanceConfig.after}, in case it was
+   * refused. That is longer than the waiting time of a merge, so a merge gets its turn.
    */
   private static final int REFUSED_WAITS = 2 * SizePolicy.MERGE_TIME_FACTOR;
 
@@ -118,7 +130,7 @@ public final class BalancePolicy {
     List<String> notes = new ArrayList<>();
     List<Proposal> proposals = proposals(new SizePolicy(config, region, load, usages), notes);
     proposals.removeIf(proposal -> taken.containsKey(proposal.step()));
-    // A slower step makes way, but among equal ones the plan stands.
+    // The step with the shortest waiting time comes first. Among equal ones, the present plan does.
     proposals.sort(
         Comparator.comparing(Proposal::after)
             .thenComparing(each -> plan.filter(it -> it.step().equals(each.step())).isEmpty()));
@@ -149,6 +161,10 @@ public final class BalancePolicy {
     return new Decision(Optional.of(best.step()), notes);
   }
 
+  /**
+   * All steps that are worthwhile now. Splits and merges become mere notes if they are turned off,
+   * a size is unknown, or a node would have to wait for a replica or another region.
+   */
   private List<Proposal> proposals(SizePolicy sizes, List<String> notes) {
     RegionLoad load = sizes.load();
     List<Proposal> proposals = new ArrayList<>();
@@ -192,6 +208,7 @@ public final class BalancePolicy {
     load.leaders().keySet().forEach(log -> byLog.put(log, load.ofLeader(log)));
     List<Map.Entry<Transfer, Double>> peaks = new ArrayList<>();
     for (Transfer transfer : possibleTransfers(load, busiest, byLog)) {
+      // Without an exchange, the key -1 finds no log, and so a load of 0.
       double moved =
           byLog.getOrDefault(transfer.log(), 0.0)
               - byLog.getOrDefault(transfer.inExchange().orElse(-1), 0.0);
@@ -205,7 +222,11 @@ public final class BalancePolicy {
         .toList();
   }
 
-  /** Of logs that are about equally quiet, the same one is offered in exchange in every round. */
+  /**
+   * All ways in which a node can hand a log to another of its replicas. A receiver without room
+   * gives its quietest log in exchange. Loads are rounded to a tenth of the busy node's load for
+   * that, so that the same log is offered in every round if several are about equally quiet.
+   */
   private static List<Transfer> possibleTransfers(
       RegionLoad load, NodeId from, Map<Integer, Double> byLog) {
     long grain = Math.max(1, Math.round(load.ofNode(from) / 10));
@@ -227,13 +248,18 @@ public final class BalancePolicy {
     return transfers;
   }
 
+  /** Whether a log's leader is strained, while another of its replicas leads no log at all. */
   private static boolean lacksLeaders(SizePolicy sizes, int log) {
     RegionLoad load = sizes.load();
     return sizes.isStrained(load.leader(log))
         && load.replicas(log).stream().anyMatch(node -> load.ledBy(node).isEmpty());
   }
 
-  /** Takes forked children with about half of the load from a log whose leader needs relief. */
+  /**
+   * Proposes to divide a log whose leader needs relief, so that an idle node can lead the new log.
+   * That log gets forked children, the partitions that splits have added to this log, with about
+   * half of its load.
+   */
   private Optional<Proposal> division(SizePolicy sizes, int log) {
     RegionLoad load = sizes.load();
     double all = load.ofLeader(log);

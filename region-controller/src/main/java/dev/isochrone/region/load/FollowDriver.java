@@ -31,14 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets rows follow their users while this controller leads the global directory: asks all nodes who
- * writes, and proposes the moves that the {@link FollowPolicy} decides. One thread calls {@link
- * #advance}, which never blocks.
+ * Lets rows follow their users while this controller leads the global directory: a table with that
+ * option moves rows to the region that writes them most. The driver asks all nodes from which
+ * regions their writes came, and makes the moves that the {@link FollowPolicy} decides.
+ *
+ * <p>It proposes most moves to the directory. A tenant of SQL can only be moved by a node, so the
+ * driver asks a node to do that. One thread calls {@link #advance}, which never blocks.
  */
 public final class FollowDriver {
   private static final Logger LOG = LoggerFactory.getLogger(FollowDriver.class);
 
-  // Nodes remember ten seconds, so a round can be repeated.
+  // Nodes remember the writes of ten seconds, so these intervals leave time to repeat a failed
+  // round.
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(3);
 
@@ -104,7 +108,10 @@ public final class FollowDriver {
     latest = Candidates.paused(FollowPolicy.STARTING);
   }
 
-  /** Empty if no table follows its users. */
+  /**
+   * The time between two rounds: an eighth of the shortest period of any table, within the limits.
+   * Empty if no table follows its users.
+   */
   private static Optional<Duration> findInterval(GlobalDirectoryState state) {
     return OBSERVED.of(state.tables().values()).values().stream()
         .map(table -> table.placement().followUsers())
@@ -153,6 +160,7 @@ public final class FollowDriver {
                     : propose(move, command(state, move)));
   }
 
+  /** Why a move would be refused, or would add a moved home beyond {@code SCOPES_MAX}. */
   private Optional<Refusal> check(GlobalDirectoryState state, Move move) {
     if (move.rows().isTenant()) {
       return state.directory().homes(move.table()).contains(move.to())
@@ -169,7 +177,10 @@ public final class FollowDriver {
         : tried.refusal();
   }
 
-  /** The directory refuses it if the rows have moved since they were written. */
+  /**
+   * The command for a move. It names the home epoch under which the rows were written, so the
+   * directory refuses it if they have moved since.
+   */
   private MoveHome command(GlobalDirectoryState state, Move move) {
     TableSpec table = move.table();
     return new MoveHome(
@@ -184,7 +195,10 @@ public final class FollowDriver {
         MoveReason.FOLLOWS_USERS);
   }
 
-  /** The statements of a tenant run in its home, or in the region of their user. */
+  /**
+   * Asks a node to move a tenant. Only the nodes of its home and of the target region are asked,
+   * because the statements of a tenant run in its home, or in the region of their user.
+   */
   private CompletableFuture<Optional<Runnable>> order(Directory directory, Move move) {
     List<NodeEntry> nodes =
         Stream.of(move.rows().home(), move.to())

@@ -31,7 +31,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Decides which rows move to the region that writes them. Not thread-safe.
+ * Decides which rows move to the region that writes them. For example, if most writes of a
+ * customer's rows in eu-west come from us-east for a whole period, the rows move there. Not
+ * thread-safe.
+ *
+ * <p>{@link Majorities} counts the writes of each table. Rows with a majority elsewhere are
+ * <b>candidates</b>, and each gets a verdict that operators can list. A candidate moves if its
+ * majority has lasted for the table's period, it has enough writes, the cool-down after its last
+ * move has ended, the directory would accept the move, and the table's last move is long enough
+ * ago. Of these candidates, each round moves the busiest.
  *
  * <p>The caller passes every home version that it sees to {@link #observe}, also while it does not
  * lead. Reports come through {@link WriterRounds}.
@@ -52,6 +60,7 @@ public final class FollowPolicy {
   private final HomeAges ages = new HomeAges();
   private final TenantPauses tenants = new TenantPauses();
   private final SortedMap<Integer, Majorities> byTable = new TreeMap<>();
+  /** The home version at the last count. Rows with a later epoch have moved since. */
   private int homeVersion;
 
   /** The moves that were tried with the directory of {@link #checkedVersion}. */
@@ -84,7 +93,10 @@ public final class FollowPolicy {
         .toList();
   }
 
-  /** Why nothing may move now; empty if rows may. Writes don't show where users are meanwhile. */
+  /**
+   * Why nothing may move now; empty if rows may. During a failover or a removal, the writes don't
+   * show where the users are.
+   */
   public static Optional<String> findObstacle(Directory directory) {
     return directory.overrides().versions().failovers().keySet().stream()
         .findFirst()
@@ -198,7 +210,10 @@ public final class FollowPolicy {
         .toList();
   }
 
-  /** The moves of a table keep a distance, also from those of an operator. */
+  /**
+   * How long the table's next move must wait, by its limit of moves per hour; empty if it need not.
+   * An operator's move counts as the last one, too.
+   */
   private Optional<Duration> untilNextMove(Directory directory, TableSpec table, long nanos) {
     int last =
         movedHomes(directory, table).values().stream().mapToInt(MovedHome::epoch).max().orElse(0);

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Remembers when this controller first saw each home version. A change happened before that, so an
- * age is never too great, and needs no wall clock. Not thread-safe.
+ * Remembers when this controller first saw each home version, to tell how long ago rows have moved.
+ * The move happened before the controller saw it, so the age is never overestimated, and needs no
+ * wall clock. Not thread-safe.
  */
 final class HomeAges {
   /** Forgotten versions count as old as the oldest one that is left. */
@@ -24,7 +25,10 @@ final class HomeAges {
     }
   }
 
-  /** How long it takes until the move that began this home epoch is that old; empty if it is. */
+  /**
+   * How long it takes until the move that began this home epoch has the given age. Empty if it has
+   * that age, or if the rows have never moved.
+   */
   Optional<Duration> untilOlder(int epoch, Duration age, long nanos) {
     if (epoch < HomeVersions.FIRST) {
       return Optional.empty();

@@ -18,9 +18,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows of one table that are mostly written from one region other than their home. It
- * counts in quarters of the table's period. A majority lasts while every quarter has it, so a burst
- * or a change of direction ends it. Not thread-safe.
+ * Finds the rows of one table that are mostly written from one region other than their home. A
+ * region has the <b>majority</b> if it makes at least the table's {@code majorityPercent} of the
+ * writes. Nodes report samples, so each count has the writes that they observed, and the estimated
+ * number that these stand for.
+ *
+ * <p>It counts in quarters of the table's period. A majority lasts while every quarter has it, so a
+ * burst or a change of direction ends it. Not thread-safe.
  */
 final class Majorities {
   private static final int QUARTERS = 4;
@@ -92,7 +96,10 @@ final class Majorities {
     }
   }
 
-  /** Returns whether another region has the majority. */
+  /**
+   * Ends the present quarter for some rows. Returns whether a region other than their home had the
+   * majority in it; the caller forgets the rows otherwise.
+   */
   private boolean endQuarter(Rows rows, Tally tally, long nanos) {
     Optional<Map.Entry<Region, Count>> majority =
         findMajority(tally).filter(found -> !found.getKey().equals(rows.home()));
@@ -105,6 +112,7 @@ final class Majorities {
       tally.quarters.clear();
     }
     tally.quarters.add(new Quarter(quarterStart, majority.get().getValue(), tally.all));
+    // Drop the oldest quarter if the others cover a whole period.
     Quarter oldest = tally.quarters.removeFirst();
     if (tally.quarters.isEmpty()
         || nanos - tally.quarters.getFirst().start() < settings.period().toNanos()) {
@@ -122,8 +130,8 @@ final class Majorities {
   }
 
   /**
-   * Forgets rows that have moved. A token that is not counted here may stand for a home value or a
-   * region with any of the rows, so all are forgotten then.
+   * Forgets the counts of rows that have moved. A moved token that is not counted here may stand
+   * for a home value or a region that contains any of the rows, so all counts are forgotten then.
    */
   void onMoved(Set<Bytes> tokens) {
     Set<Bytes> counted =

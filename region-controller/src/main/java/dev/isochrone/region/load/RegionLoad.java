@@ -58,7 +58,10 @@ record RegionLoad(
         .toList();
   }
 
-  /** What the leader of a log serves more than a follower; that moves with the leadership. */
+  /**
+   * The requests of a log that its leader serves beyond those of an average follower. This part of
+   * the load moves with the leadership.
+   */
   double ofLeader(int log) {
     NodeId leader = leader(log);
     double follower =

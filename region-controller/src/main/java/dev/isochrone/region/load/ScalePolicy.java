@@ -18,9 +18,10 @@ import java.util.TreeMap;
 
 /**
  * Advises how many nodes each zone of a region needs. The advice begins at the number that a zone
- * has, and changes once every report of {@link ScaleConfig#outAfter} or {@link ScaleConfig#inAfter}
- * has asked for more or for fewer. It stands while a node is silent. While rows are copied, only
- * full disks change it. Not thread-safe.
+ * has. It rises once every report during {@link ScaleConfig#outAfter} has asked for more nodes, and
+ * falls once every report during {@link ScaleConfig#inAfter} has asked for fewer. It stays as it is
+ * while a node is silent or being drained. While rows are copied, only full disks change it. Not
+ * thread-safe.
  */
 final class ScalePolicy {
   private final ScaleConfig config;
@@ -80,7 +81,8 @@ final class ScalePolicy {
   }
 
   private Trend follow(Trend trend, ZoneDemand demand, int usable, boolean isCopying, long nanos) {
-    // A copy adds load that will end. But a region whose data grows may copy all the time.
+    // A copy adds load that will end, so only the disks count meanwhile. They must count, because a
+    // region whose data grows may copy all the time.
     int wanted =
         isCopying ? demand.wantedForDisks(trend.advised()) : demand.wanted(trend.advised());
     // The upper limits end growth, but take no node away that is needed.
@@ -106,7 +108,10 @@ final class ScalePolicy {
         : new Trend(next, 0, nanos, reason);
   }
 
-  /** The load of a silent or draining node would be missing. */
+  /**
+   * Why the reports can't be trusted now; empty if they can. They would lack the load of a node
+   * that is silent or being drained.
+   */
   private static Optional<String> findUnrest(
       RegionEntry region, Set<NodeId> leaving, Map<NodeId, NodeUsage> reports) {
     boolean isDraining =

@@ -23,27 +23,38 @@ import java.util.Set;
 
 /**
  * Finds the splits and merges by which partitions follow the size of the data and the number of
- * nodes. Each log costs puts, so it keeps partitions as few as it can. Pure.
+ * nodes. It splits a partition that is too large, or that can't move as a whole to a much emptier
+ * node. It merges a child back that is small and quiet. Each further log slows writes, so it keeps
+ * partitions as few as it can. Pure.
  *
  * @param usages of all nodes of the region that are not leaving
  */
 record SizePolicy(
     BalanceConfig config, RegionEntry region, RegionLoad load, Map<NodeId, NodeUsage> usages) {
-  /** Nodes that differ by less than this part of the largest size are not worth another log. */
+  /**
+   * A difference between nodes below {@code partitionBytesMax} divided by this is not worth a
+   * split, and the further log.
+   */
   private static final int GAP_DIVISOR = 16;
 
   /**
-   * A partition with this multiple of the others' bytes per slot has rows that no split divides.
+   * A partition is <b>dense</b> if it has more than this multiple of the others' bytes per slot.
+   * Its rows are then in a few slots, and a split would not divide them.
    */
   private static final int DENSITY_FACTOR = 4;
 
   /** Above this use of its processors, a node needs relief. */
   private static final double BUSY = 0.6;
 
-  /** Sizes don't waver as load does, so their steps take this part of the time. */
+  /**
+   * Sizes don't waver as load does, so a split by size waits only {@code BalanceConfig.after}
+   * divided by this.
+   */
   private static final int SIZE_TIME_DIVISOR = 10;
 
-  /** A merge can undo an operator's split, so it takes this multiple of the time. */
+  /**
+   * A merge can undo an operator's split, so it waits this multiple of {@code BalanceConfig.after}.
+   */
   static final int MERGE_TIME_FACTOR = 6;
 
   /** The worthwhile steps, the most urgent first. Adds a note for each that would not help. */
@@ -84,7 +95,10 @@ record SizePolicy(
     return usage != null && (usage.processor() > BUSY || usage.queued() > ZoneDemand.QUEUED_HIGH);
   }
 
-  /** Splits a partition so that an emptier node can get a part of it. */
+  /**
+   * Proposes a split so that an emptier node can get a part of the partition. The nodes must differ
+   * by enough bytes, or else the fuller node must be strained and the partition busy.
+   */
   private Optional<Proposal> spread() {
     Set<NodeId> unavailable = new HashSet<>(region.nodes().keySet());
     unavailable.removeAll(usages.keySet());
@@ -105,7 +119,11 @@ record SizePolicy(
         });
   }
 
-  /** A merge of partitions on different nodes must leave no gap that a split would close again. */
+  /**
+   * Proposes to merge a child if it and its target are small and quiet together. If they are on
+   * different nodes, the merge must not make the nodes so uneven that a split would follow. No
+   * partition id is used twice, so merges stop once half of the ids are used.
+   */
   private Optional<Proposal> merge(PartitionEntry child) {
     Layout layout = region.layout();
     PartitionEntry target = layout.mergeTarget(child);
@@ -161,7 +179,10 @@ record SizePolicy(
         .toList();
   }
 
-  /** The least of its replicas, because the others may not have flushed the end of a split yet. */
+  /**
+   * The size of a partition's smallest replica, because the others may not have flushed the end of
+   * a split yet.
+   */
   private long size(PartitionEntry partition) {
     return partition.replicas().stream()
         .map(usages::get)

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How long the next moves of tenants must wait. The directory has no record of their last ones. Not
- * thread-safe.
+ * How long the next moves of tenants must wait: each tenant has a cool-down after its move, and
+ * each table a limit of moves per hour. The directory has no record of the moves of tenants, so the
+ * controller keeps these times in memory. Not thread-safe.
  */
 final class TenantPauses {
   // When the pauses end, by the ids of tables and by the tokens of tenants.

@@ -15,8 +15,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Gives the {@link FollowPolicy} only rounds in which all nodes have reported all their writes, and
- * not long ago. A round that fails is repeated from the same point, so a lost answer leaves no gap.
+ * Passes the nodes' reports of their writes on to the {@link FollowPolicy}. A <b>round</b> is one
+ * question to all nodes. It counts only if every node has answered, and not long ago.
+ *
+ * <p>Each report continues where the node's last one ended. A round that fails is repeated from the
+ * same point, so a lost answer leaves no gap. After a real gap, the policy begins to count again.
  * Nothing moves while a link lags, because the moved rows would wait for it. Not thread-safe.
  */
 public final class WriterRounds {

@@ -20,12 +20,15 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
   private static final double TARGET = 0.6;
 
   /**
-   * A node is spare if the others would stay below this use. The gap to the target is the
-   * hysteresis.
+   * A node is spare if the others would stay below this use without it. This is below the target,
+   * so that a node which was just added does not count as spare.
    */
   private static final double LOW = 0.5;
 
-  /** For each node. So many writes wait for tens of milliseconds. */
+  /**
+   * Above this number of queued writes per node, the nodes are too few. With such a queue, writes
+   * wait for tens of milliseconds.
+   */
   static final long QUEUED_HIGH = 2_000;
 
   private static final long QUEUED_LOW = 200;
@@ -50,7 +53,7 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
     return hasSpare ? advised - 1 : advised;
   }
 
-  /** The same without processors and queues, and never fewer. */
+  /** The number of nodes that the disks alone call for, but never fewer than the advised one. */
   int wantedForDisks(int advised) {
     return disk > HIGH * advised ? (int) Math.ceil(disk / TARGET) : advised;
   }

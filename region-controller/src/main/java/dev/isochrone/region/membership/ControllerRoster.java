@@ -35,14 +35,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * The controllers of the cluster, and which of them vote in the global directory. It knows those of
- * the configuration, and learns those of added regions from the directory. Thread-safe.
+ * The list of the cluster's controllers, with their addresses, and which of them vote in the global
+ * directory. It begins with the controllers of the configuration, and learns those of added regions
+ * from the directory. Thread-safe.
+ *
+ * <p>The members of a Raft group are disks, not controllers. A controller's first disk has the
+ * controller's name, and later ones have other names ({@link DiskName}). Both kinds of name are a
+ * {@code NodeId}.
  */
 public final class ControllerRoster {
   private final RegionControllerConfig config;
   private final Channels channels;
 
-  /** Keeps removed regions, whose controllers vote until they have handed over. */
+  /**
+   * All controllers by name. It keeps those of removed regions, which vote until they have handed
+   * their vote over.
+   */
   private final Map<NodeId, MemberEndpoint> known = new ConcurrentSkipListMap<>();
 
   private volatile DepartureRecords departures = DepartureRecords.NONE;
@@ -50,7 +58,7 @@ public final class ControllerRoster {
   /** The disks that vote, when this controller last heard of them. */
   private volatile List<NodeId> members;
 
-  /** Those of them that answered then. */
+  /** The voting disks that answered at that time. */
   private volatile List<NodeId> answering = List.of();
 
   public ControllerRoster(RegionControllerConfig config, Channels channels) {
@@ -154,7 +162,11 @@ public final class ControllerRoster {
             .toList());
   }
 
-  /** Asks all other controllers for their seats. The future never fails. */
+  /**
+   * Asks all other controllers for their seats, their places in the Raft groups of both
+   * directories. An answer from another cluster, or under another name, is ignored. The future
+   * never fails.
+   */
   public CompletableFuture<Survey> survey(ControllerReport self) {
     Map<NodeId, Region> staying = staying();
     Map<NodeId, CompletableFuture<Outcome<ControllerReport>>> calls = new TreeMap<>();

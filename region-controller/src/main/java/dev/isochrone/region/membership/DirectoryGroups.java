@@ -50,9 +50,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the Raft groups of the directories. A controller whose checkpoint is lost continues from
- * its log if that is complete, and otherwise from the state of another member. Its votes and its
- * log must be there in any case.
+ * Opens this controller's members of the Raft groups of both directories. Each restore of a
+ * directory founds a new group, the next {@link Generation}, which has its own id and files.
+ *
+ * <p>A controller whose checkpoint is lost continues from its log if that is complete, and
+ * otherwise from the state of another member. Its votes and its log must be there in any case.
  *
  * @param stop ends a join that waits for another member when it completes
  * @param onFailure stops the controller
@@ -82,7 +84,8 @@ public record DirectoryGroups(
     Seat waiting = Seat.waiting(disk.member());
     Survey survey = roster.survey(roster.report(disk, waiting, waiting)).join();
     roster.learn(survey.global());
-    // Votes may have moved since the cluster was created, so the configuration says nothing.
+    // A new disk founds no global group if the cluster already moves its votes. The configuration
+    // then no longer says who votes, so the disk waits to be admitted.
     boolean isLate = !disk.hasLogs() && roster.fetchNewest().hasMovingVotes();
     DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> region =
         DirectorySeat.open(
@@ -151,6 +154,8 @@ public record DirectoryGroups(
     try {
       return ReplicatedDirectory.open(stateMachine, roster.all(), group);
     } catch (LogLostException e) {
+      // With a known start of the log, only the checkpoint is lost, and another member can supply
+      // it.
       if (e.logStart().isEmpty()) {
         throw e;
       }
@@ -241,8 +246,10 @@ public record DirectoryGroups(
   }
 
   /**
-   * The members of a new group. A later disk waits until the existing group accepts it, unless it
-   * would be the only member: then {@code NodeCopies} bring the directory back.
+   * The members with which this disk founds a group. For a controller's first disk, these are the
+   * first disks of all the given controllers. A later disk founds none, and waits until the
+   * existing group accepts it. The exception is a group of one controller: its later disk founds
+   * the group alone, and {@code NodeCopies} bring the directory back.
    */
   private List<Member> founders(List<ControllerEntry> controllers) {
     if (diskName().number() == 1) {

@@ -78,12 +78,13 @@ public final class DirectoryMembers {
   }
 
   /**
-   * The present member of a controller; its newest disk if the present one does not answer.
+   * The Raft member that a controller should have. That is its present member, unless this one does
+   * not answer or is no member, and the controller has a newer disk.
    *
    * <p>The length of the silence does not matter. A later disk has waited for the earlier one
-   * before it got its name ({@link FirstStart}), and the earlier one may not return ({@link
-   * LaterDisk}). A leader also counts silence only from its election, so each election would
-   * restart a wait.
+   * before it got its name ({@link FirstStart}), and the earlier one is not allowed to return
+   * ({@link LaterDisk}). A leader also counts silence only from its election, so each election
+   * would restart a wait.
    */
   private static Member member(
       Endpoint raft,

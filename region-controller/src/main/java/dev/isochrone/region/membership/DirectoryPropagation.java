@@ -18,10 +18,18 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Passes changes of the global directory on at once, because DDL and moved rows wait until nodes
- * know of them. Heartbeats and polls remain for what this misses. Thread-safe; never blocks.
+ * know of them. Thread-safe; never blocks.
+ *
+ * <ul>
+ * <li>After a change, the leader sends its followers another entry, which tells them of the commit.
+ * <li>A controller without a vote keeps a request for a newer directory open at the voters.
+ * <li>Each controller then answers the requests that wait in its own {@link DirectoryWaits}.
+ * </ul>
+ *
+ * <p>Heartbeats and polls remain for what this misses.
  */
 public final class DirectoryPropagation {
-  /** Far below the timeout of a call. */
+  /** How long a voter may hold a request; far below the timeout of a call. */
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   private final RegionControllerConfig config;
@@ -67,7 +75,10 @@ public final class DirectoryPropagation {
         () -> sources().stream().filter(asked::add).forEach(this::ask));
   }
 
-  /** Followers learn of a commit only with the next message of the leader, so it sends one. */
+  /**
+   * Runs after each applied command. Followers learn of a commit only with the leader's next
+   * message, so after a change the leader proposes a command without effect.
+   */
   private void onApplied() {
     GlobalDirectoryState state = directory.state();
     waits.check();
@@ -83,7 +94,11 @@ public final class DirectoryPropagation {
     announcedVersion = state.version();
   }
 
-  /** Without a voter in this region, all of them: the leader knows first. */
+  /**
+   * The voters at which this controller keeps a request open; none if it votes itself. If its
+   * region has no voter, it asks those of all regions, because the leader among them knows of a
+   * change first.
+   */
   private List<MemberEndpoint> sources() {
     return directory.group().isMember() ? List.of() : roster.nearestVoters();
   }
@@ -97,6 +112,8 @@ public final class DirectoryPropagation {
             .mirror(known, WAIT)
             .thenAccept(answer -> {
               answer.toOptional().flatMap(copy -> copy).ifPresent(directory::updateIfNewer);
+              // Ask again at once only if the voter had news, or has held the request. After a
+              // quick answer without news, such as a refusal, the next periodic round asks again.
               boolean isUseful =
                   directory.state().version() > known.version() || tooSoon.isExpired();
               execute(() -> {

@@ -19,8 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This controller's place in a directory. It takes the {@link ReplicatedDirectory} from one Raft
- * group to the next. The files of earlier generations stay on the disk, but are never opened again.
+ * This controller's place in the Raft group of one directory. Each restore of the directory founds
+ * a new group, the next {@link Generation}. This class takes the {@link ReplicatedDirectory} from
+ * one group to the next, so that its users keep the same object. The files of earlier generations
+ * stay on the disk, but are never opened again.
  *
  * <p>Reading is thread-safe. Changes block, and are made by one thread.
  */
@@ -72,6 +74,7 @@ public final class DirectorySeat<C, S> {
     Generation own = noted.orElse(Generation.FIRST);
     Generation generation = latest.compareTo(own) > 0 ? latest : own;
     boolean isFounder = noted.isEmpty() && !founders.isEmpty() && generation.equals(own);
+    // A disk that has been in this group before must still have its votes.
     if (generation.equals(own) && (noted.isPresent() || (isFounder && groups.disk().hasLogs()))) {
       groups.requireVotes(name, generation);
     }
@@ -124,9 +127,10 @@ public final class DirectorySeat<C, S> {
   }
 
   /**
-   * Leaves the group if the generation is a later one, and waits for admission to that.
+   * If the given generation is later than this seat's, leaves the present group, and opens the
+   * later one, which has yet to admit this disk.
    *
-   * @return whether it is
+   * @return whether it has changed the group
    */
   public boolean follow(Generation latest) throws IOException {
     if (latest.compareTo(generation) <= 0) {
@@ -145,7 +149,7 @@ public final class DirectorySeat<C, S> {
     enter(generation, join(generation, List.of()));
   }
 
-  /** Whether damage has cost the log entries that it had. */
+  /** Whether the log has lost entries through damage. */
   public boolean isLogCut() throws IOException {
     return groups.ratis().isLogCut(directory.id());
   }

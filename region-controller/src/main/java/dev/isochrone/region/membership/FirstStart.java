@@ -40,13 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first start of a controller. It joins no Raft group until the other controllers have
+ * The first start of a controller with an empty disk. The controller may have had another disk,
+ * whose Raft votes it has forgotten. So it joins no Raft group until the other controllers have
  * confirmed that its disk is new ({@link DiskAcceptance}): a majority of the others of its region,
  * and a majority of the others that vote in the global directory. Controllers without a vote ask
  * the voters too, because only those remember a region that lost all its disks.
  *
  * <p>If there is a cluster, its global directory must accept the disk as well, because it may know
- * disks that are older than the notes of the others. It is asked last: it would keep the disk.
+ * disks that are older than the notes of the others. It is asked last, because it would keep the
+ * disk even if the others refused it.
  *
  * <p>If the controller had another disk before, this one becomes a member of its own with the next
  * {@link DiskName}. {@link DirectoryMembers} lets it vote instead of the lost one.
@@ -65,7 +67,7 @@ public record FirstStart(
   private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
   private static final NodeId GLOBAL_DIRECTORY = new NodeId("global-directory");
 
-  /** The others may all be down. */
+  /** How long a start waits to hear of a later disk. The other controllers may all be down. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   /** Ends the search for a free name if a controller of the first release refuses all of them. */
@@ -119,7 +121,10 @@ public record FirstStart(
     }
   }
 
-  /** Otherwise a region with one controller would get two directories. */
+  /**
+   * Refuses to start on a disk that a later one has replaced. Otherwise a region with one
+   * controller would get two directories.
+   */
   private void checkNotReplaced() throws IOException {
     Optional<Refusal> refusal =
         LaterDisk.of(config, disk.member(), roster)
@@ -166,8 +171,17 @@ public record FirstStart(
   }
 
   /**
-   * Where votes move, the configuration does not say who has them. Only its voters can have voted
-   * before the global directory knew their disks, and a later disk replaces one that it knows.
+   * Waits until the disk is accepted under one name. Who is asked depends on the cluster:
+   *
+   * <ul>
+   * <li>If there is no cluster yet, or its votes don't move, the configuration names the voters.
+   * The controllers are asked, and then the global directory if one of them belongs to a cluster.
+   * <li>If votes move, and the global directory knows a disk of this controller, that directory
+   * alone decides. A later disk replaces one that it knows.
+   * <li>If it knows none, the region's controllers are asked first. A configured voter also asks
+   * the other configured voters, because only these can have voted before the global directory knew
+   * their disks.
+   * </ul>
    */
   private void awaitAcceptance(BindController bind) throws RefusedException, InterruptedException {
     GlobalDirectoryState global = roster.fetchNewest();

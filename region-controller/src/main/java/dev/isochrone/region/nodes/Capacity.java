@@ -26,7 +26,7 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
     advice = List.copyOf(advice);
   }
 
-  /** Refuses a new split if a disk can't take half of the partition once more. */
+  /** Refuses a new split if a disk lacks the room for a second copy of half of the partition. */
   Optional<Refusal> checkDisks(RegionDirectoryState state, SplitPartition split) {
     return state
         .layout()
@@ -37,7 +37,7 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
             checkRoom(layout.partition(split.partition()).replicas(), size(split.partition()) / 2));
   }
 
-  /** Refuses a new merge if a disk can't take the partition once more. */
+  /** Refuses a new merge if a disk of the target lacks the room for a copy of the partition. */
   Optional<Refusal> checkDisks(RegionDirectoryState state, MergePartition merge) {
     int id = merge.partition();
     return state

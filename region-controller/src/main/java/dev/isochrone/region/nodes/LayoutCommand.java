@@ -13,7 +13,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A change of the nodes of a region, or of the partitions that they store. */
+/**
+ * A change of the nodes of a region, or of the partitions that they store. Partitions on the same
+ * nodes share a Raft <b>log</b>, which has the id of its first partition. Logs move between nodes
+ * as a whole.
+ */
 public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   @Override
   default CommandResult<RegionDirectoryState> applyTo(RegionDirectoryState state) {
@@ -65,10 +69,10 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   record EndMove(int log, long version) implements LayoutCommand {}
 
   /**
-   * Gives some of the partitions with a log another one, so that they can move alone. Refused while
-   * the log moves. Controllers of the first release can't read this command.
+   * Gives some of the partitions that share a log a new log of their own, so that they can move
+   * alone. Refused while the log moves. Controllers of the first release can't read this command.
    *
-   * @param partitions not the first one; see {@link LogMoves#sharingMin}
+   * @param partitions not the log's first one; see {@link LogMoves#sharingMin}
    */
   record DivideLog(int log, SortedSet<Integer> partitions) implements LayoutCommand {
     public DivideLog {

@@ -18,16 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Moves logs to other nodes. The directory only notes the target. The leader of the log changes the
- * members of its group, and then reports the end; only then do the replicas in the layout change.
- * Pure functions, with the same result on each member.
+ * Applies the commands that move Raft logs to other nodes, and that divide them. Partitions on the
+ * same nodes share a log, which has the id of its first partition.
+ *
+ * <p>When a move starts, the directory only notes its target, and its <b>hosts</b>: all nodes that
+ * may be members until the move ends. For a move from {a, b, c} to {a, b, d}, these are {a, b, c,
+ * d}. The leader of the log changes the members of its group, and then reports the end. Only then
+ * do the replicas in the layout change. Pure functions, with the same result on each member.
  */
 final class LogMoves {
   private LogMoves() {}
 
   /**
-   * The fewest partitions that a division leaves to a log. Nodes of 0.3.0 expect another format in
-   * a log with a single one. A fork proves that the region has no such nodes.
+   * The fewest partitions that each log must have after a division. It is two while the region may
+   * have nodes of 0.3.0, which expect another format in a log with a single partition. A forked
+   * partition proves that the region has no such nodes.
    */
   static int sharingMin(Layout layout) {
     return layout.entries().stream().anyMatch(PartitionEntry::isForked) ? 1 : 2;
@@ -69,8 +74,9 @@ final class LogMoves {
   }
 
   /**
-   * A node of the first release confirms strong reads with the members that it knew at its start.
-   * Such nodes don't report their logs.
+   * Says which node that stays in the log may run the first release. Such a node confirms strong
+   * reads with the members that it knew at its start, so the members must not change. It is
+   * recognised because it does not report its logs.
    */
   private static Optional<String> findOldRelease(
       RegionDirectoryState state, List<NodeId> replicas, List<NodeId> to) {
@@ -83,6 +89,18 @@ final class LogMoves {
                 + " has not reported its logs yet. Upgrade it, and wait a minute after its start");
   }
 
+  /**
+   * Ends a move; ignores the report of an earlier one. Splits and merges use moves too ({@link
+   * SlotTransfers}), so the end has four meanings:
+   *
+   * <ul>
+   * <li>The copy of a split or merge has ended, and its hand-over begins.
+   * <li>The log of a merging child reports, which is ignored. It ends when the log of its target
+   * does.
+   * <li>A child's log has reached the nodes of its target, and the merge begins.
+   * <li>A plain move or a hand-over has ended, and the layout names the move's nodes.
+   * </ul>
+   */
   static RegionDirectoryState end(
       RegionDirectoryState state, LayoutCommand.EndMove command, boolean isCopiedFirst) {
     Move move = state.moves().get(command.log());
@@ -143,8 +161,8 @@ final class LogMoves {
   }
 
   /**
-   * Ends the move of a log on these nodes. The others delete the log, so its end must not be
-   * expected there.
+   * Ends the move of a log, which is now on these nodes. All other nodes delete the log. So their
+   * recorded positions are removed, or their next start would look like one from an older disk.
    */
   private static void settle(
       RegionDraft next, int log, List<PartitionEntry> partitions, List<NodeId> nodes) {

@@ -9,10 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Collects what the nodes of a region report about their logs, so that one command records the
- * reports of all nodes. It is due when a node reports again, which is once per reporting interval,
- * however many nodes there are. If this controller stops, the next leader soon has newer reports.
- * Thread-safe.
+ * Collects how far the Raft logs of a region's nodes reach. The region directory records these
+ * positions, to recognise a node that starts from an older copy of its disk.
+ *
+ * <p>One command records the reports of all nodes. It is due when any node reports for the second
+ * time, which happens once per reporting interval, however many nodes there are. If this controller
+ * stops, the next leader soon has newer reports. Thread-safe.
  */
 final class LogReports {
   private final SortedMap<NodeId, SortedMap<Integer, LogPosition>> waiting = new TreeMap<>();

@@ -24,18 +24,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Spreads the partitions of a region over its nodes, so that a new one gets its share. Each move
- * takes a replica of a log from a fuller node to an emptier one, and only if the emptier one stays
- * below the other. So the moves come to an end, and none is undone by a later one. A log that is
- * too large to move is divided first. Pure.
+ * Spreads the partitions of a region over its nodes, so that a new node gets its share. A node's
+ * <b>load</b> here is the number of slots that it stores, divided by its weight. Partitions that
+ * share a Raft log move together. Pure.
+ *
+ * <p>Each move takes a replica of a log from a fuller node to an emptier one, and only if the
+ * emptier one stays below the load that the fuller one had. So the moves come to an end, and none
+ * is undone by a later one. A log that is too large to move is <b>divided</b> first: some of its
+ * partitions get a log of their own. If that does not help either, {@code findObstacle} names a
+ * partition to split.
  */
 public final class LogSpreading {
-  /** Partitions that should be equal differ by some slots, which is not worth a move. */
+  /**
+   * The slots that would move count with this factor. Partitions that should be equal differ by
+   * some slots, which is not worth a move.
+   */
   private static final double MARGIN = 1.1;
 
   /**
-   * A node with more than this multiple of another's slots should give it some. Their disks differ
-   * more, by what splits leave behind.
+   * A node with more than this multiple of another's load should give it some slots. Their disks
+   * differ by more than that, because of what splits leave behind.
    */
   private static final double UNEVEN = 1.07;
 
@@ -69,14 +77,17 @@ public final class LogSpreading {
   }
 
   /**
-   * A partition of which one half could move to a much emptier node, while no whole one can. It is
-   * the smallest one that makes up the difference.
+   * A partition to split: one half of it could move to a much emptier node, while no whole
+   * partition can.
    *
    * @param gapSlots how many more slots the fuller node has
    */
   public record Obstacle(PartitionEntry partition, NodeId fuller, int gapSlots) {}
 
-  /** What keeps the most uneven two nodes apart; empty while a move or division is due. */
+  /**
+   * The partition to split so that the two most uneven nodes can be evened out: the smallest one
+   * that could go from the fuller node to the emptier one. Empty while a move or division is due.
+   */
   public static Optional<Obstacle> findObstacle(RegionEntry region, Set<NodeId> unavailable) {
     if (next(region, unavailable).isPresent()) {
       return Optional.empty();
@@ -142,8 +153,9 @@ public final class LogSpreading {
   }
 
   /**
-   * The divisions of a log after which the new log can move to an emptier node. It gets all that
-   * shall go there, so that a node has few logs.
+   * The divisions of a log after which the new log can move to an emptier node. The new log gets
+   * all that shall go there, so that a node has few logs: about as many slots as bring one of the
+   * two nodes to the mean load.
    */
   private List<Candidate> divisions(List<PartitionEntry> sharing) {
     int log = sharing.get(0).log();
@@ -168,7 +180,10 @@ public final class LogSpreading {
     return divisions;
   }
 
-  /** What could leave a log: its last partitions, or as few as possible from elsewhere. */
+  /**
+   * The sets of partitions that could leave a log: each tail of its list, and each smallest allowed
+   * run from the middle.
+   */
   private Stream<List<PartitionEntry>> parts(List<PartitionEntry> sharing) {
     int min = LogMoves.sharingMin(region.layout());
     int size = sharing.size();
@@ -200,6 +215,10 @@ public final class LogSpreading {
     return Optional.ofNullable(region.nodes().get(id)).orElseThrow();
   }
 
+  /**
+   * By how much the receiver's load after a move stays below the giver's load before it. The move
+   * is worthwhile if this is positive.
+   */
   private double gain(NodeId from, NodeEntry to, List<PartitionEntry> moving) {
     return load(node(from), 0) - load(to, count(moving) * MARGIN);
   }

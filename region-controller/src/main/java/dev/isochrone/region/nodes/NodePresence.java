@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * For how long nobody has heard from a node: neither the controller that leads the region, nor a
- * node that leads one of its partitions or probes it. Counts from the beginning of the controller's
- * leadership, because others get no reports. Thread-safe.
+ * For how long each node has been silent. A node is heard when it calls the controller that leads
+ * the region, and when another node reports that it answers, as the leader of one of its partitions
+ * or after a probe. Silence counts at most from the beginning of this controller's leadership,
+ * because only the leader gets reports. Thread-safe.
  */
 public final class NodePresence {
   private final Ticker ticker;

@@ -66,7 +66,8 @@ public final class NodeReplacement {
     RegionEntry region = state.entry().orElseThrow();
     List<ReplicaMove> moves = new ArrayList<>();
     for (PartitionEntry partition : region.layout().partitions()) {
-      // Also if it is only about to store it: then it can already be a member of the group.
+      // The hosts include a node that is only about to store the log, because it can already be a
+      // member of the group.
       if (partition.log() == partition.id() && region.hosts(partition.log()).contains(leaving)) {
         moves.add(
             new ReplicaMove(

@@ -21,9 +21,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Merges partitions. The child's log moves to its parent's nodes, then the parent copies the rows
- * and gets the slots. The layout keeps the child's entry, so no id is used twice. Pure functions,
- * with the same result on each member.
+ * Merges a child, a partition that a split has made, into its <b>target</b>: its parent, or the
+ * partition into which its parent has merged. The child first gets a Raft log of its own, and that
+ * log moves to the target's nodes. Then the target copies the rows and gets the slots ({@link
+ * SlotTransfers}).
+ *
+ * <p>The layout keeps the child's entry, so no id is used twice. Pure functions, with the same
+ * result on each member.
  */
 public final class PartitionMerges {
   private PartitionMerges() {}
@@ -53,8 +57,11 @@ public final class PartitionMerges {
   }
 
   /**
-   * Divides a log so that the child is alone, because its log ends with it. The move ends only
-   * after the nodes have followed, also if it changes no members.
+   * Divides a log so that the child is alone in its log, because that log ends with the merge. A
+   * log has the id of its first partition, so if the child is the first, all others leave instead.
+   *
+   * <p>It also starts the move of the child's log to the target's nodes, even if that changes no
+   * members. The move ends only after the nodes have carried out the division.
    */
   private static RegionDirectoryState separate(
       RegionDirectoryState state, PartitionEntry child, List<NodeId> nodes) {

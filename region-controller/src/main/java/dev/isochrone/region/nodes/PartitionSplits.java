@@ -76,7 +76,10 @@ public final class PartitionSplits {
     return Optional.empty();
   }
 
-  /** The split that the command has made; empty if it has made none. */
+  /**
+   * The split that the command has made; empty if it has made none. Split number n has made the
+   * region's n-th child.
+   */
   public static Optional<PartitionSplit> find(RegionDirectoryState state, SplitPartition command) {
     Optional<PartitionEntry> made =
         state.layout().stream()
@@ -95,6 +98,11 @@ public final class PartitionSplits {
             !isUnderWay(state, child)));
   }
 
+  /**
+   * Whether the split that made this child is still running. During its copy, the child is only
+   * planned, and has the next free id. During its hand-over, it is the last entry, and its log or
+   * its parent's has a move.
+   */
   private static boolean isUnderWay(RegionDirectoryState state, PartitionEntry child) {
     Layout layout = state.layout().orElseThrow();
     if (SlotChanges.findCopy(state.moves()).isPresent()) {

@@ -43,7 +43,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Executes what concerns the nodes of a region: registrations, reports and moves. Thread-safe.
+ * Serves the requests that concern the nodes of this controller's region. Nodes register and report
+ * their logs here. Operators list and replace nodes, and split and merge partitions. The changes
+ * are commands of the region directory. Thread-safe.
  *
  * @see Upkeep what happens without a request
  */
@@ -151,8 +153,9 @@ public final class RegionNodes {
   }
 
   /**
-   * Registers a new disk under the first name that no other disk has, once all earlier disks of the
-   * server are silent.
+   * Registers a new disk under the first name that no other disk has, such as {@code
+   * eu-west-a-disk2}. It is refused until the server's earlier disks are silent: the nodes with the
+   * requested name, or with the same address.
    */
   private CompletableFuture<Outcome<Registration>> registerNewDisk(
       RegisteredNode node, Refusal refusal) {
@@ -209,6 +212,7 @@ public final class RegionNodes {
     if (refusal.isPresent()) {
       return refused(refusal.get());
     } else if (!directory.isLeader() && state.binding().isPresent()) {
+      // Only the leader takes reports. The refusal of this proposal names it.
       return confirm(state);
     } else if (registered == null || !registered.instance().equals(report.instance())) {
       return refused(
@@ -327,6 +331,10 @@ public final class RegionNodes {
     return FormatFeature.FORKS.isOn(controlPlane.global().formatLevel());
   }
 
+  /**
+   * Wraps a command that may begin a split or merge, so that it uses the best method which the
+   * format level allows. Apply does not know the format level, so the command must say it.
+   */
   private RegionDirectoryCommand forFormatLevel(RegionDirectoryCommand command) {
     if (command instanceof LayoutCommand.SplitPartition split && canFork()) {
       return new LayoutCommand.Fork(split);
@@ -337,6 +345,10 @@ public final class RegionNodes {
         : command;
   }
 
+  /**
+   * Proposes a command. If the cluster has transactional tables, a partition that would give slots
+   * away first ends its prepared transactions.
+   */
   private CompletableFuture<Outcome<RegionDirectoryState>> propose(
       ClusterId cluster, RegionDirectoryCommand command) {
     boolean mayMeetTransactions =

@@ -20,10 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets a partition end its prepared transactions before the directory takes slots from it. From
- * that change on, the rows of these slots are unavailable until those transactions have ended,
- * which can take long if one is in doubt. The same check precedes the copy of a split or merge,
- * which would hold up other moves. Thread-safe.
+ * Lets a partition end its prepared transactions before a split or merge takes slots from it. That
+ * partition is the <b>giver</b>. Once the directory has changed, the rows of these slots are
+ * unavailable until those transactions have ended, which can take long if one is in doubt. So the
+ * controller first asks the giver to pause new prepares, and refuses the command unless none is
+ * left.
+ *
+ * <p>The same check precedes the copy of a split or merge, which would otherwise hold up other
+ * moves while it waits. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {
   /** Completes empty when the command may be proposed; at once if it takes no slots. */
@@ -62,7 +66,10 @@ record SlotHandover(SplitCalls calls) {
             .findFirst());
   }
 
-  /** All replicas pause, because any of them may lead next. Only the leader's answer counts. */
+  /**
+   * Asks all replicas to pause, because any of them may lead next. Only the leader can succeed, so
+   * the first success completes the result. If all refuse, so does the result.
+   */
   private CompletableFuture<Optional<Refusal>> pause(
       ClusterId cluster, RegionEntry region, PartitionEntry giver) {
     List<CompletableFuture<Optional<Refusal>>> answers =

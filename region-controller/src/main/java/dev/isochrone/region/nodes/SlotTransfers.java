@@ -8,8 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stages that splits and merges have in common. Their logs get moves that change no members,
- * and so keep other moves away. Pure functions, with the same result on each member.
+ * The stages that splits and merges have in common. In both, a <b>giver</b> passes slots to a
+ * <b>taker</b>: in a split the parent gives to the child, and in a merge the child gives back.
+ * First the rows are copied, while the giver still serves them. Then the layout changes, and the
+ * rows pause for a short hand-over.
+ *
+ * <p>Meanwhile the logs of both partitions have moves that change no members. These keep other
+ * moves away, and the end of such a move reports the end of a stage. Pure functions, with the same
+ * result on each member.
  *
  * <pre>
  *   stage       layout      ended by
@@ -43,7 +49,10 @@ final class SlotTransfers {
     }
   }
 
-  /** Changes the layout. A log that has got another target meanwhile keeps it. */
+  /**
+   * Begins the hand-over: changes the layout, and gives both logs new moves. A log that has got
+   * another target meanwhile keeps it.
+   */
   static void handOver(RegionDraft next, long version, Move.Transfer transfer) {
     PartitionEntry parent = parent(next, transfer);
     Move inPlace = new Move(version, parent.replicas(), parent.replicas());
@@ -55,6 +64,7 @@ final class SlotTransfers {
     next.layout = next.layout.map(layout -> SlotChanges.after(layout, transfer));
   }
 
+  /** The parent is the partition with the lower id, and the child the one with the higher. */
   private static PartitionEntry parent(RegionDraft next, Move.Transfer transfer) {
     return next.layout.orElseThrow().partition(Math.min(transfer.giver(), transfer.taker()));
   }

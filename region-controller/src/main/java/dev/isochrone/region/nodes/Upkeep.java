@@ -21,8 +21,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What the controllers do by themselves so that each partition stays on enough nodes: one step at a
- * time, and none for another log while one moves. Pure.
+ * What the controllers do by themselves so that each partition stays on enough nodes. In this
+ * order, they replace nodes that have been silent for long, empty the nodes that an operator
+ * drains, remove silent nodes whose server has a new disk, and spread the partitions evenly. If
+ * more than a third of the nodes with partitions are silent, they do nothing.
+ *
+ * <p>They take one step at a time, and none for another log while one moves. Pure.
  *
  * @param step the next change of the region directory; empty if none is due
  * @param notes for people: what is being done or would be done next, and why
@@ -162,8 +166,9 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     }
 
     /**
-     * One log moves at a time, but it may get another target. The copy of a split or merge does not
-     * count, because it may have to wait for long.
+     * Begins the first of the moves that may begin. Only one log moves at a time, but a moving log
+     * may get another target. The copy of a split or merge does not count as a move, because it may
+     * have to wait for long.
      */
     private void beginFirst(List<StartMove> moves) {
       Set<Integer> moving = new TreeSet<>(region.moves().keySet());
@@ -191,7 +196,10 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
       return Optional.ofNullable(region.nodes().get(node)).orElseThrow().internal().address();
     }
 
-    /** A step that would be refused must not hold up the others. */
+    /**
+     * Makes a command the next step, unless there is one already. A command that would be refused
+     * is skipped, so that it does not hold up the others.
+     */
     private void begin(RegionDirectoryCommand command) {
       if (step.isEmpty() && state.apply(command).refusal().isEmpty()) {
         step = Optional.of(command);

@@ -54,7 +54,11 @@ record Companions(GlobalDirectoryState state, TableSpec table) {
     return List.copyOf(all);
   }
 
-  /** Refuses an order whose rows would leave their domain without the rows that belong to them. */
+  /**
+   * Refuses an order whose rows would leave their domain without the rows that belong to them. That
+   * happens if an index or a related table has another rule. It also happens with single keys,
+   * because index entries and related rows are placed by the value of the home column, not by key.
+   */
   void checkLeaving(RelocationOrder order) throws RefusedException {
     for (TableSpec each : connected()) {
       for (TableSpec other : neighbours(each)) {
@@ -86,12 +90,17 @@ record Companions(GlobalDirectoryState state, TableSpec table) {
     }
   }
 
+  /** The table, and all tables that a chain of neighbours connects with it and that can follow. */
   private List<TableSpec> connected() {
     return ImmutableList.copyOf(
         Traverser.<TableSpec>forGraph(each -> Iterables.filter(neighbours(each), this::canFollow))
             .breadthFirst(table));
   }
 
+  /**
+   * Whether another table's rows can change their domain together with this table's: both have
+   * residency by home, and the same rule.
+   */
   private boolean canFollow(TableSpec other) {
     return table.placement().isResidentByHome()
         && other.placement().isResidentByHome()

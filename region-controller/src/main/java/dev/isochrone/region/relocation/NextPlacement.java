@@ -38,8 +38,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Makes the state in which an order is in force. Rows that get another home become moved scopes,
- * also if the rule names that home: only a scope has former homes to wait for. Pure functions.
+ * Computes the directory as it will be once a relocation has switched to the new placement. An
+ * <b>order</b> changes a table's rule or number of copies, moves some of its rows, or changes the
+ * regions of a residency domain. Pure functions.
+ *
+ * <p>A <b>scope</b> is a set of rows that move together: a key, a value of the home column, or all
+ * rows that the rule gives to one region. Rows that get another home become a moved scope, even if
+ * the new rule names that home. For example, an order that maps NL to us-east changes the rule, and
+ * also records the value NL as moved. Only a moved scope lists the former homes whose last writes
+ * the new home must wait for.
  *
  * @param time for the history of homes
  */
@@ -92,7 +99,11 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     }
   }
 
-  /** What an order for one table means for a companion. */
+  /**
+   * The part of an order that applies to a companion, a table that moves with the named one. It
+   * takes the new homes if it has the same rule, and the number of copies if the named table owns
+   * it.
+   */
   private RelocationOrder.OfTable partOf(
       RelocationOrder.OfTable order, TableSpec named, TableSpec table) {
     return table.equals(named)
@@ -118,6 +129,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     return moved;
   }
 
+  /** Applies an order to one table: new homes for values, a new single home, and the copies. */
   private GlobalDirectoryState withTable(
       GlobalDirectoryState before, TableSpec table, RelocationOrder.OfTable order)
       throws RefusedException {
@@ -134,7 +146,8 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
       for (var each : order.homes().entrySet()) {
         Optional<Region> old = Optional.ofNullable(byValue.regions().get(each.getKey()));
         ScopePath path = new ScopePath(scopes().value(table, each.getKey()), Optional.empty(), old);
-        // The rows get a scope even if they are there already, so that they keep their epoch.
+        // If the rule changes, the rows get a scope even if they are already in that region, so
+        // that they keep their epoch.
         scopes()
             .find(table, path)
             .filter(present ->
@@ -170,8 +183,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
   }
 
   /**
-   * Rows that name a region which leaves the domain must have moved. They keep their home as a
-   * value.
+   * Gives a domain other regions. In a table with a rule by region column, rows can name a region
+   * that leaves the domain. Those rows must have moved elsewhere before. The rule no longer covers
+   * that region, so their scope becomes a moved value, which keeps their home.
    */
   private GlobalDirectoryState withDomain(ResidencyDomain domain, List<TableSpec> tables)
       throws RefusedException {
@@ -220,8 +234,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
                         RefusalCode.NO_HOME,
                         "the rule of " + table.label() + " gives these rows no home")
                     .asException());
-    // After the removal of a region, its rows would join this scope, and so cross the border
-    // without a relocation.
+    // All rows of a region must not leave their domain as one scope. After the removal of another
+    // region, that region's rows would join this scope, and so cross the border without a
+    // relocation.
     require(
         path.scope().kind() != ScopeId.Kind.REGION
             || !table.placement().isResidentByHome()
@@ -264,7 +279,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     return changed.copy(next -> next.homes = all);
   }
 
-  /** The copies of these tables go to the nearest regions again. */
+  /**
+   * Forgets the recorded holders of these tables, so that their copies go to the nearest regions.
+   */
   private static void planAgain(List<TableSpec> tables, GlobalDraft next) {
     Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
     next.copyPlan = new CopyPlan(Maps.filterKeys(next.copyPlan.byTable(), id -> !ids.contains(id)));

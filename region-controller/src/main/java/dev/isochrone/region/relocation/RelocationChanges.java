@@ -28,8 +28,13 @@ import java.util.TreeSet;
  *     '------- given up -------^
  * </pre>
  *
- * <p>Each stage but the last raises the home version, and gives it to the rules of the tables. So a
- * log shows which stage its partition obeys.
+ * <p>In COPY, the old placement is in force, and the homes also send their rows to the next
+ * holders. In SWITCH, the new placement is in force, and rows change their homes. In DRAIN, former
+ * holders still get the writes that were concurrent with their last ones. In FORGET, regions remove
+ * the rows that they no longer hold.
+ *
+ * <p>Each stage but the last raises the home version, and gives it to the rules of the tables as
+ * their version. So a log shows which stage its partition obeys.
  */
 record RelocationChanges(GlobalDirectoryState state) {
   CommandResult<GlobalDirectoryState> apply(RelocationCommand command) {
@@ -111,8 +116,8 @@ record RelocationChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Gives up if the order no longer leads to the holders that got the rows, for example because its
-   * table was dropped.
+   * Puts the new placement in force. It gives the relocation up instead if the order no longer
+   * leads to the holders that got the rows, for example because its table was dropped.
    */
   private GlobalDirectoryState trySwitch(RelocationRecord open, Instant time) {
     return RelocationPlan.find(state, open.order(), time)
@@ -129,7 +134,10 @@ record RelocationChanges(GlobalDirectoryState state) {
         .orElseGet(() -> giveUp(open));
   }
 
-  /** No region has been a holder and stops being one, so none is named. */
+  /**
+   * Goes to FORGET under the old placement. That stage lists the former holders of each table, and
+   * here the lists are empty, because no region stops being a holder.
+   */
   private GlobalDirectoryState giveUp(RelocationRecord open) {
     Relocation forget =
         new Relocation(

@@ -10,7 +10,10 @@ import dev.isochrone.wire.relocation.RelocationOrder;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A step of a relocation. A repetition changes nothing, except that of a begin after the end. */
+/**
+ * A step of a relocation. A repetition changes nothing, except that a {@code Begin} which is
+ * repeated after the end starts another relocation.
+ */
 public sealed interface RelocationCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {

@@ -101,7 +101,7 @@ public final class RelocationDriver extends OperationDriver<RelocationCommand> {
             open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())));
   }
 
-  /** The regions that have not finished the stage. A copy that was given up needs none. */
+  /** The regions that have not finished the stage. A copy that was given up waits for no region. */
   private CompletableFuture<List<Region>> findBehind(GlobalDirectoryState state) {
     Optional<Relocation> open =
         state

@@ -33,7 +33,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What an order changes: the home and holders of each scope of its tables, before and after. Pure.
+ * What the order of a relocation changes: the home and holders of each scope of its tables, before
+ * and after. A <b>scope</b> is a set of rows with one home: a key, a value of the home column, or
+ * all rows that the rule gives to one region. The plan compares the present directory with the one
+ * from {@link NextPlacement}. Pure.
  *
  * @param after the state in which the order is in force
  */
@@ -68,7 +71,11 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     }
   }
 
-  /** The same version without the kept tables that would stay behind in a domain or region. */
+  /**
+   * The same version without the dropped tables that are kept as the past of the order's tables, if
+   * the order changes a domain or lets rows leave one. They are not relocated, so their rows would
+   * stay behind.
+   */
   static GlobalDirectoryState withoutLeftovers(GlobalDirectoryState state, RelocationOrder order)
       throws RefusedException {
     return order instanceof RelocationOrder.OfDomain || order.mayLeaveDomain()
@@ -111,6 +118,10 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     return new RelocationPlan(after, scopes);
   }
 
+  /**
+   * Refuses a placement in which a table with {@code survive = 'region'} has a home without an
+   * heir.
+   */
   private static void checkSurvival(Directory after, TableSpec table) throws RefusedException {
     Checks.require(
         after
@@ -119,7 +130,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
             .flatMap(new Standbys(after)::checkHeirs));
   }
 
-  /** The same, but empty instead of a refusal. */
+  /** Like {@code of}, but empty instead of a refusal. */
   static Optional<RelocationPlan> find(
       GlobalDirectoryState state, RelocationOrder order, Instant time) {
     try {
@@ -138,10 +149,12 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
         .toList();
   }
 
+  /** By table id and token of the scope, all holders under the new placement. */
   SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> nextHolders() {
     return byScope(scope -> scope.after.holders);
   }
 
+  /** By table id and token of the scope, the regions that stop being holders. */
   SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> formerHolders() {
     return byScope(
         scope -> new TreeSet<>(Sets.difference(scope.before.holders, scope.after.holders)));
@@ -174,14 +187,18 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
       this.moved = homes.moved(table);
     }
 
-    /** Each row belongs to the narrowest of these that has it. */
+    /**
+     * The scopes into which the table's rows fall. Each row belongs to the narrowest one that
+     * contains it.
+     */
     Set<Optional<ScopeId>> scopes() {
       Set<Optional<ScopeId>> all = new LinkedHashSet<>();
       HomeRule rule = table.placement().rule();
       if (rule instanceof HomeRule.Pinned || rule instanceof HomeRule.Everywhere) {
         all.add(Optional.empty());
       } else if (rule instanceof HomeRule.ByRegionColumn) {
-        // As values, because the rule stops naming a region that leaves the domain.
+        // Each region is listed as a value, because the rule stops naming a region that leaves the
+        // domain.
         homes
             .ruleHomes(table)
             .forEach(home -> all.add(Optional.of(homes.value(table, home.name()))));

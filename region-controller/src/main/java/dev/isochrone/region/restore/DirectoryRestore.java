@@ -32,14 +32,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores a directory whose majority is lost, from the copies of nodes and controllers. The newest
- * copy becomes the first entry of a new Raft group, which the other controllers join. The
- * controller does so by itself if {@link Electorate#isRestorable}, and otherwise on an operator's
- * order. Used by one thread, which it blocks.
+ * copy becomes the first entry of a new Raft group, the next <b>generation</b>, which the other
+ * controllers join. One controller is the restorer. It acts by itself if {@link
+ * Electorate#isRestorable} ({@link #advance}), and otherwise on an operator's order ({@code
+ * execute}).
+ *
+ * <ol>
+ * <li>It waits until the region leases that the lost majority granted have run out. Without an
+ * operator, it also waits in case a disk is only not mounted.
+ * <li>It gathers the copies of the nodes, and takes the newest.
+ * <li>It applies what the operator gives up, such as silent regions and their tables.
+ * <li>If its own log is known to have every commit, it prefers the state after that log.
+ * <li>It founds the next generation with the result.
+ * </ol>
+ *
+ * <p>Used by one thread, which it blocks.
  */
 public final class DirectoryRestore<C, S> {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRestore.class);
 
-  /** After this time, the copies of most nodes must do. */
+  /**
+   * An automatic restore waits this long for the copies of all nodes. After that, those of most
+   * nodes of each region are enough.
+   */
   private static final Duration COMPLETE_WITHIN = Duration.ofMinutes(5);
 
   /** Voters that answer but elect no leader for this long never will, as with damaged logs. */
@@ -47,10 +62,10 @@ public final class DirectoryRestore<C, S> {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** Without an operator, most nodes of every region have answered. */
+  /** An automatic restore gives nothing up, because most nodes of every region have answered. */
   private static final RestoreLosses NO_LOSSES = new RestoreLosses(List.of(), Set.of(), Set.of());
 
-  /** What differs between the two directories. */
+  /** What differs between the global and the region directory. Unrelated to encryption subjects. */
   interface Subject<C, S> {
     /** For messages, such as "the global directory". */
     String name();
@@ -77,7 +92,10 @@ public final class DirectoryRestore<C, S> {
     /** The first command of the next generation. */
     C restore(S copy, Survey survey);
 
-    /** Why a restore can't end the upgrade, which it must, because it founds a generation. */
+    /**
+     * A restore founds a generation, which earlier releases can't follow, so it must end an
+     * unfinished upgrade. Says why the upgrade can't end; empty if it can.
+     */
     Optional<String> checkUpgradeCanEnd(Known<S> known, NodeCopies copies);
   }
 
@@ -109,7 +127,10 @@ public final class DirectoryRestore<C, S> {
   /** Since when the directory is known to exist, and to have no working majority. */
   private Optional<Long> lostNanos = Optional.empty();
 
-  /** The last survey before the voters that answer had to elect a leader. */
+  /**
+   * The time of the last survey in which the group had a leader, or too few voters to elect one.
+   * The wait for an election counts from here.
+   */
   private long electionNanos;
 
   private String lastLogged = "";
@@ -211,7 +232,7 @@ public final class DirectoryRestore<C, S> {
     return restore(gathered, now, remaining, losses, caller);
   }
 
-  /** Takes over a group of which this disk is the only member into a new generation. */
+  /** Founds the next generation from this disk's whole log. The disk must be the only member. */
   public void refound(Survey survey) throws IOException {
     found(seat.leaveWithWholeLog(), survey);
   }
@@ -234,6 +255,10 @@ public final class DirectoryRestore<C, S> {
         .orElseThrow(() -> later("no copy of " + subject.name() + " is known; start the nodes"));
   }
 
+  /**
+   * Returns what is known of the directory if a survey shows it without a working majority, and
+   * keeps the times for {@code lostFor} and the wait for an election up to date.
+   */
   private Optional<Known<S>> findLost(Survey survey) {
     Electorate electorate = subject.electorate(survey);
     if (electorate.hasLeader() || !electorate.hasMajority()) {
@@ -252,6 +277,10 @@ public final class DirectoryRestore<C, S> {
     return lost;
   }
 
+  /**
+   * Whether the group needs no restore: a majority answers, the directory has not gone back in
+   * time, and there is a leader or still time to elect one.
+   */
   private boolean works(Electorate electorate) {
     return electorate.hasMajority()
         && !electorate.isReverted()
@@ -271,7 +300,10 @@ public final class DirectoryRestore<C, S> {
     return lostFor().compareTo(gathered.known().leaseWait()) >= 0;
   }
 
-  /** Each copy can name nodes that the one before lacked. */
+  /**
+   * Reads the copies of the nodes, and takes the newest directory. That may name further nodes, so
+   * it repeats until the nodes stay the same.
+   */
   private Gathered<S> gather(Known<S> known) {
     NodeCopies copies = NodeCopies.read(nodes::read, known.cluster(), known.regions());
     Known<S> newest = subject.update(known, copies);
@@ -280,7 +312,10 @@ public final class DirectoryRestore<C, S> {
         : gather(newest);
   }
 
-  /** Earlier releases know no generations, so only a group of one can be restored. */
+  /**
+   * Restores the directory into the present, empty group, for a cluster whose format level has no
+   * generations. That works only if this controller is the group's single member.
+   */
   private void restoreInPlace(Gathered<S> gathered) {
     S newest = gathered.known().state();
     if (isAloneAndEmpty()
@@ -329,7 +364,10 @@ public final class DirectoryRestore<C, S> {
     return report;
   }
 
-  /** The last resort must also work with full disks, so it goes on without a record. */
+  /**
+   * Writes an event of the restore to the audit logs of the nodes. A restore is the last resort,
+   * and must also work with full disks, so it goes on even if no node can write the record.
+   */
   private void audit(Gathered<S> gathered, InternalCaller caller, String event, boolean isDone) {
     Known<S> known = gathered.known();
     String detail = subject.name() + " " + event;
@@ -348,6 +386,7 @@ public final class DirectoryRestore<C, S> {
     seat.found(subject.restore(state, survey), subject::version);
   }
 
+  /** Whether this controller's log is known to have every committed command. */
   private boolean isComplete(Survey survey) throws IOException {
     Electorate electorate = subject.electorate(survey);
     return electorate.hasCompleteLog() && !electorate.isReverted() && !seat.isLogCut();

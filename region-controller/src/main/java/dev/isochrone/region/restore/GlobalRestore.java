@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The global directory as the subject of a {@link DirectoryRestore}. */
+/** What a {@link DirectoryRestore} needs to know about the global directory. */
 public record GlobalRestore(
     RegionControllerConfig config,
     ControlPlane controlPlane,
@@ -35,7 +35,10 @@ public record GlobalRestore(
     FreezeSurvey freezes)
     implements DirectoryRestore.Subject<GlobalDirectoryCommand, GlobalDirectoryState> {
 
-  /** Tables count first: publications also raise the version of a directory that went back. */
+  /**
+   * Orders copies by their next table id, and only then by version. A directory that went back in
+   * time can have the higher version, because publications of regions keep raising it.
+   */
   private static final Comparator<GlobalDirectoryState> NEWER =
       Comparator.comparingInt((GlobalDirectoryState state) -> state.numbers().table())
           .thenComparingLong(GlobalDirectoryState::version);
@@ -50,7 +53,11 @@ public record GlobalRestore(
     return survey.global();
   }
 
-  /** After a restart, a voter without a leader may have applied nothing. */
+  /**
+   * Takes the first copy that it finds: this controller's, another controller's, or that of a node
+   * which has called. The own one may be empty, because after a restart a voter without a leader
+   * may have applied nothing.
+   */
   @Override
   public Optional<Known<GlobalDirectoryState>> find() {
     return Stream.<Supplier<GlobalDirectoryState>>of(
@@ -95,7 +102,10 @@ public record GlobalRestore(
     return regions;
   }
 
-  /** Ignores a node of another cluster, which has an old address of this controller. */
+  /**
+   * The copy of the node that has told this controller of a cluster; the empty state if there is
+   * none. It ignores a node of another cluster, which has an old address of this controller.
+   */
   private GlobalDirectoryState copyOfCallingNode() {
     return controlPlane
         .lostCluster()
@@ -122,7 +132,10 @@ public record GlobalRestore(
     return new GlobalDirectoryCommand.Restore(copy.without(config.controller()));
   }
 
-  /** The controllers that answer have this release, and the operator has given up the others. */
+  /**
+   * Checks only the nodes that have answered. The controllers that answer have this release, and
+   * the operator has given up the others.
+   */
   @Override
   public Optional<String> checkUpgradeCanEnd(Known<GlobalDirectoryState> known, NodeCopies copies) {
     return known.regions().values().stream()
@@ -143,7 +156,11 @@ public record GlobalRestore(
     return losses.applyTo(copy, freezes);
   }
 
-  /** If no controller remembered the lost disks, the new ones have their names. */
+  /**
+   * The command that restores the copy. If no controller remembered a lost disk, the new disk has
+   * got the lost one's name. The copy must then forget the lost disk, or it would refuse the new
+   * one.
+   */
   @Override
   public GlobalDirectoryCommand restore(GlobalDirectoryState copy, Survey survey) {
     GlobalDirectoryState state = copy.forNextGeneration();

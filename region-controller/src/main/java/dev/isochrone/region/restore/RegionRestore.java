@@ -18,8 +18,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The directory of the controller's region as the subject of a {@link DirectoryRestore}. The global
- * directory names its nodes. It grants no leases, and new disks have waited before they got a name.
+ * What a {@link DirectoryRestore} needs to know about the directory of this controller's region.
+ * The global directory names the nodes to ask for copies.
+ *
+ * <p>Its restore need not wait. A region directory grants no leases, and a new disk has already
+ * waited for the former one before it got its name.
  */
 public record RegionRestore(
     Region region, Supplier<GlobalDirectoryState> global, Supplier<RegionDirectoryState> own)

@@ -17,9 +17,11 @@ import java.util.Optional;
  * A controller's data directory. Its identity file binds it to the controller, and to the cluster
  * once that is known. Thread-safe.
  *
- * <p>In an identity of 0.1.0, {@code cluster.id} implies {@code accepted} and {@code has.logs}.
- * {@code generation.global} and {@code generation.region} name a Raft group that the disk has
- * joined instead of founding it: 0, or from level 3 the {@code VERSION-INSTANCE} of a restore.
+ * <p>In an identity file of 0.1.0, the property {@code cluster.id} implies {@code accepted} and
+ * {@code has.logs}. The properties {@code generation.global} and {@code generation.region} name the
+ * Raft group that the disk has joined for each directory, unless it was a founder of the first
+ * group. The value is 0 for the first group. From format level 3 on, it can be the {@code
+ * VERSION-INSTANCE} of a group that a restore has founded.
  */
 public final class ControllerDataDirectory {
   private static final String RAFT = "raft";

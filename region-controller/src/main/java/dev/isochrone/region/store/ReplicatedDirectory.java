@@ -25,7 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads a replicated directory and proposes changes to it. Thread-safe; never blocks. */
+/**
+ * This controller's member of the Raft group of one directory. It reads the member's state, and
+ * proposes commands of type {@code C} that change the state {@code S}. After a restore, the same
+ * object continues in the new group. Thread-safe; never blocks.
+ */
 public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 

@@ -24,7 +24,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Closes, replaces and opens tables, for loads and staged commits alike. Pure functions. */
+/**
+ * Closes, replaces and opens tables, for loads and staged commits alike. Both close a table to
+ * other writers, write their rows into a <b>hidden table</b> that no reader sees, and publish these
+ * rows in one change of the directory. Pure functions.
+ *
+ * <p>A <b>part</b> ({@code Open}) is the share of one table in a load or commit. The closed table
+ * and its hidden table store the same part. Its role says what the hidden table is: a replacement,
+ * a patch, or a new table. With the role {@code CLOSED}, there is no hidden table.
+ *
+ * <p>"The same version" means that a method does not raise the directory's version; its caller
+ * does.
+ */
 record ClosedTables(GlobalDirectoryState state) {
 
   /** Whether the table is closed or hidden by a staged commit. */
@@ -77,14 +88,17 @@ record ClosedTables(GlobalDirectoryState state) {
         .or(() -> checkFailovers(table));
   }
 
+  /** The failed-over regions that may store rows of the table. */
   Stream<Region> failedHolders(TableSpec table) {
     return state.homes().versions().failovers().keySet().stream()
         .filter(region -> state.directory().mayHold(table, region));
   }
 
   /**
-   * A load can do without a failed-over region once heirs serve all its rows. The old table must
-   * have history, because only then is it kept, and records the region's late writes.
+   * Refuses to close a table during a failover, unless the load can do without the failed region.
+   * It can once heirs serve all of that region's rows, and the cut has ended. The old table must
+   * also have history or be internal, like an index: only a table with history is kept, and can
+   * then record the region's late writes.
    */
   private Optional<Refusal> checkFailovers(TableSpec table) {
     return failedHolders(table)
@@ -103,11 +117,20 @@ record ClosedTables(GlobalDirectoryState state) {
         .anyMatch(failed -> !new HomeScopes(state).homedIn(table, failed).isEmpty());
   }
 
+  /**
+   * Whether this is the hidden table of a patch with rows for which a failover has found no heir.
+   */
   boolean isLostPatch(TableSpec table) {
     return table.isHidden() && table.role().orElseThrow() == Role.PATCH && isStranded(table);
   }
 
-  /** Subjects find their rows by key, and their keys are in the regions of the table. */
+  /**
+   * Refuses a replacement that would break a table's subjects or residency. Subjects find their
+   * rows by key, and their encryption keys are in the regions of the table, so key and placement
+   * must stay.
+   *
+   * @param isInherited the moved homes that the replacement takes over
+   */
   Optional<Refusal> checkSuccessor(
       TableSpec old, TableSpec next, Predicate<MovedScope> isInherited) {
     if (state.subjects().covers(old)
@@ -121,7 +144,9 @@ record ClosedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * The other moves end. That must not take rows back over a border, or leave them without a home.
+   * A replacement loses the moved homes that it does not inherit, so the rule places these rows
+   * again. Refuses that if it could take rows out of their residency domain, or leave them without
+   * a home.
    */
   private Optional<Refusal> checkRuleSuffices(TableSpec table, Predicate<MovedScope> isInherited) {
     return state.homes().of(table.name()).values().stream()
@@ -136,6 +161,7 @@ record ClosedTables(GlobalDirectoryState state) {
                     .formatted(table.label(), moved.scope())));
   }
 
+  /** Whether a replacement binds a table to residency domains that had none. */
   static boolean getsResidency(TableSpec old, TableSpec next) {
     return old.placement().domains().isEmpty() && !next.placement().domains().isEmpty();
   }
@@ -189,7 +215,11 @@ record ClosedTables(GlobalDirectoryState state) {
         : List.of();
   }
 
-  /** The same version, in which hidden tables have the names of their old ones. These are kept. */
+  /**
+   * The same version, in which the hidden tables have taken the names of the tables that they
+   * replace. The replaced tables are kept like dropped ones, if the format level and their history
+   * allow it.
+   */
   GlobalDirectoryState replace(List<Open> parts, HlcTimestamp at) {
     List<TableSpec> old = parts.stream().map(part -> get(state.tables(), part.table())).toList();
     DroppedTables drops = new DroppedTables(state);

@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the steps of a {@linkplain dev.isochrone.region.tables staged commit}. Pure functions.
  *
+ * <p>The gateway closes tables, and uploads its rows into hidden tables ({@code Stage}). A commit
+ * with patches is then <b>decided</b>, after which it can't fail, and the gateway writes the
+ * patches into their tables. The <b>seal</b> says that all rows are written, and stops strong
+ * reads. The <b>publication</b> shows all changes at once. Most steps begin a fence, which must end
+ * before the next step.
+ *
  * <pre>
  *   phase      closed tables              hidden tables  next               after a failover
  *   OPEN       no writes                  take writes    Stage Decide Seal  rolled back
@@ -38,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  *   PATCHING   take only their patches    no writes      Seal               patch again
  *   PATCHED    changed: no strong reads   no writes      Publish            PATCHING
  * </pre>
+ *
+ * <p>A <b>part</b> ({@code Open}) is the share of one table in the commit: the closed table, its
+ * hidden table, or both.
  */
 public record CommitChanges(GlobalDirectoryState state, String id) {
   private static final Refusal ENDED =
@@ -115,6 +124,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     return publish(commit, (CommitCommand.Publish) command);
   }
 
+  /**
+   * Closes tables, reopens others, and creates hidden tables. A repetition of the last step changes
+   * nothing. Only a step that just closes tables begins a fence.
+   */
   private GlobalDirectoryState stage(CommitCommand.Stage stage) throws RefusedException {
     Optional<OpenCommit> commit = state.commits().find(id);
     int last = commit.map(OpenCommit::step).orElse(0);
@@ -159,7 +172,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     return table;
   }
 
-  /** Closing a table that has stayed open drops its stored locks, but keeps its replacement. */
+  /**
+   * Closes a table that had stayed open to other writers. If its hidden table is a patch with
+   * stored row locks, that is dropped. A replacement is kept.
+   */
   private static void endOpenness(GlobalDraft next, TableSpec table) {
     if (table.hasStoredLocks()) {
       release(next, table);
@@ -198,6 +214,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     return hidden;
   }
 
+  /** The definition of the hidden table that patches or replaces a table. */
   private TableSpec derive(TableSpec old, CommitCommand.Hidden wanted) throws RefusedException {
     TableSpec next = wanted.table();
     if (wanted.role() == Role.PATCH) {
@@ -217,7 +234,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     return ClosedTables.successor(old, next);
   }
 
-  /** It raises the home version, so that no leader takes a row before it knows the row's home. */
+  /**
+   * Gives a replacement further moved homes. It raises the home version, so that no leader takes a
+   * row before it knows the row's home.
+   */
   private GlobalDirectoryState inherit(CommitCommand.Inherit inherit) throws RefusedException {
     Open part =
         parts().stream()
@@ -236,7 +256,11 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         : state.change(next -> next.homes = next.homes.with(moves).withNextVersion());
   }
 
-  /** It also closes the tables that the commit changes or drops, so that they stay as they are. */
+  /**
+   * Decides the commit, and begins a fence. It tries the publication out first, because a decided
+   * commit must not fail. It also closes the tables that the commit changes or drops, so that they
+   * stay as they are until then.
+   */
   private GlobalDirectoryState decide(OpenCommit commit, CommitCommand.Decide decide)
       throws RefusedException {
     DefinitionCommand change = decide.change();
@@ -269,6 +293,11 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         });
   }
 
+  /**
+   * Seals the commit's hidden and changed tables, and begins a fence. An undecided commit is
+   * refused while another one has decided on definitions: its publication would have to wait, and
+   * so would the readers of its sealed tables.
+   */
   private GlobalDirectoryState seal(OpenCommit commit, HlcTimestamp at) throws RefusedException {
     if (!commit.isDecided()) {
       Checks.require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
@@ -288,6 +317,11 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     });
   }
 
+  /**
+   * Publishes a commit whose last fence has ended, and that is sealed or has no hidden tables. If
+   * it is not ready, as after a failover, a decided commit stays as it is, and an undecided one is
+   * refused.
+   */
   private GlobalDirectoryState publish(OpenCommit commit, CommitCommand.Publish publish)
       throws RefusedException {
     boolean isReady =
@@ -308,8 +342,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
   }
 
   /**
-   * Answers the failover or removal of a region, which may take acknowledged rows along. Decided
-   * commits must apply their patches again, and the others are rolled back.
+   * Interrupts all commits at the failover or removal of a region, with which acknowledged rows may
+   * be lost. Decided commits must apply their patches again, and the others are rolled back.
    */
   public static void interruptAll(GlobalDraft next) {
     next.commits
@@ -358,6 +392,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     end(next, id, Phase.ROLLED_BACK);
   }
 
+  /** Removes the commit, and remembers its outcome among the recent requests for {@code phase}. */
   private static void end(GlobalDraft next, String id, Phase end) {
     next.commits = next.commits.without(id);
     next.numbers = next.numbers.remembering(request(end, id), 0);

@@ -48,6 +48,8 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
    * The definition of a hidden table.
    *
    * @param table has the id of the table that it replaces or patches. A new one has a first id
+   * @param lockHolder empty unless other transactions may still write the old table. For a patch,
+   * it is the id of the transaction whose row locks the hidden table stores
    */
   record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
 
@@ -68,7 +70,8 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Changes the commit's set of tables. It is fenced, unless it reopens or creates any.
+   * Changes the commit's set of tables: closes some, reopens others, and creates hidden tables. It
+   * begins a fence, unless it reopens or creates any.
    *
    * @param after the last step that has succeeded; 0 begins the commit
    * @param step greater than all that the gateway has tried
@@ -97,9 +100,11 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Gives a replacement further moved homes of its closed table, before it gets any row.
+   * Gives a replacement further moved homes of its closed table, before it gets any row. The
+   * directory knows a moved key only by a token, a hash that depends on the table's id, so the
+   * gateway computes the new tokens.
    *
-   * @param tokens those in the replacement, by those in the closed table
+   * @param tokens maps each token in the closed table to the token in the replacement
    */
   record Inherit(String id, int hiddenId, SortedMap<Bytes, Bytes> tokens) implements CommitCommand {
     public Inherit {

@@ -33,8 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches staged commits on the leader of the global directory. It checks their fences, rolls back
- * silent ones, and lets other nodes finish those that are decided. Thread-safe; never blocks.
+ * Watches staged commits on the leader of the global directory. The gateway of a commit renews it
+ * with each call, and asks here whether its fence has ended. Thread-safe; never blocks.
+ *
+ * <p>If a gateway is silent for 15 seconds, an undecided commit is rolled back. A decided one must
+ * end: another node takes over if patches remain to be applied, and otherwise this driver seals and
+ * publishes the commit itself.
  */
 public final class CommitDriver extends OperationDriver<CommitCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(CommitDriver.class);
@@ -72,7 +76,10 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     contact(id).lastNanos.set(ticker.nanos());
   }
 
-  /** Gives a silent, decided commit to one caller. Two would do no harm, only the same work. */
+  /**
+   * Whether the calling node may take over a decided commit whose node is silent. Only one caller
+   * gets it. Two would do no harm, but would do the same work.
+   */
   public boolean takeOver(GlobalDirectoryState state, String id) {
     AtomicLong last = contact(id).lastNanos;
     long heard = last.get();
@@ -107,6 +114,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     });
   }
 
+  /** The tables whose regions must pass the commit's present fence. */
   static List<TableSpec> fencedTables(GlobalDirectoryState state, String id, Set<Integer> others) {
     boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
     return Stream.concat(
@@ -119,7 +127,9 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   }
 
   /**
-   * A time after the seal and all changes of tables, except for those by a clock that was wrong.
+   * The time at which a commit is published. It is after the fence, the seal, and all recorded
+   * changes of tables. A change that is further ahead of the fence than clocks may differ is
+   * ignored, because its clock was wrong.
    */
   static HlcTimestamp timeOfPublication(GlobalDirectoryState state, String id, HlcTimestamp fence) {
     return Stream.concat(
@@ -192,6 +202,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     return toNanos - fromNanos > SILENCE_MAX.toNanos();
   }
 
+  /** Reports the commits that have kept tables closed for long, for {@code isochrone status}. */
   private List<Stall> findLasting() {
     GlobalDirectoryState state = controlPlane.global();
     List<Stall> lasting = new ArrayList<>();

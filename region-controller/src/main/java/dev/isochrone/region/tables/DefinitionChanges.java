@@ -27,7 +27,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Applies a DDL statement to the global directory. Pure functions.
+ * Applies a DDL statement to the global directory. It drops, changes, undrops and creates tables,
+ * in this order. Pure functions.
+ *
+ * <p>The gateway plans a statement on a set of tables, and sends their digest as the <b>basis</b>.
+ * If another statement has changed the tables meanwhile, the command is refused as outdated.
  *
  * <p>A change of a table with rows raises the home version. A partition that has frozen it refuses
  * what an older directory routed, and a node with the newer one commits no transaction that used
@@ -56,6 +60,7 @@ final class DefinitionChanges {
       return CommandResult.done(state);
     }
     try {
+      // The basis may also include the home version, if the statement relies on that.
       if (command.basis() != state.sqlTables().digestAt(state.homes().versions().current())) {
         Checks.require(checkBasis(state, command.basis()));
       }
@@ -93,6 +98,10 @@ final class DefinitionChanges {
     return new DroppedTables(state).dropTogether(dropped, command.at());
   }
 
+  /**
+   * Gives tables their new names and definitions. Tables name their owner and parents in their
+   * links, so a rename also updates the links of other tables, and the moved homes.
+   */
   private GlobalDirectoryState change(GlobalDirectoryState before) throws RefusedException {
     Map<TableName, TableSpec> byOldName = new TreeMap<>();
     for (TableSpec wanted : changedInUse()) {
@@ -119,7 +128,11 @@ final class DefinitionChanges {
     });
   }
 
-  /** In the links of the command's own tables, a reused name means the table that has it next. */
+  /**
+   * The renames to apply to the links of the command's own tables. It leaves out an old name that
+   * the same command gives to another table, because in those links the name already means that
+   * table.
+   */
   private Map<TableName, TableName> withoutReused(Map<TableName, TableName> names) {
     Map<TableName, TableName> vacated = new TreeMap<>(names);
     if (isTransaction) {
@@ -180,7 +193,10 @@ final class DefinitionChanges {
     }
   }
 
-  /** Kept tables name their owner as it was at their drop. */
+  /**
+   * The table with links that follow these renames. A dropped table stays as it is: it names its
+   * owner as that was called at the drop.
+   */
   private static TableSpec relink(TableSpec table, Map<TableName, TableName> names) {
     Links links = table.attributes().links();
     Links next = links.renaming(name -> names.getOrDefault(name, name));
@@ -201,7 +217,11 @@ final class DefinitionChanges {
     return new NewTables(before).add(tables);
   }
 
-  /** Refuses links that lead nowhere, and new ones to rows that vanish without a transaction. */
+  /**
+   * Refuses a link to an owner or parent that does not exist. For changed tables and those that
+   * they depend on, it also refuses a ttl or subject that is not allowed there, because these
+   * remove rows without a transaction.
+   */
   private void checkLinks(GlobalDirectoryState next) throws RefusedException {
     Delta<TableSpec> delta = Delta.between(inUse.values(), next.sqlTables().inUseById().values());
     List<TableSpec> concerned = new ArrayList<>(delta.added());
@@ -223,6 +243,7 @@ final class DefinitionChanges {
     }
   }
 
+  /** Refuses a table's ttl or subjects if its rows must not end that way, as in an index. */
   static Optional<Refusal> checkTtlAndSubjects(GlobalDirectoryState state, TableSpec table) {
     if (!table.attributes().ttl().isNone()) {
       return state

@@ -15,12 +15,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides when the leader purges {@linkplain DroppedTables kept tables}. Pure functions. */
+/**
+ * Decides when the leader purges {@linkplain DroppedTables kept tables}: dropped or replaced tables
+ * that stay for an undrop. As a rule, a table expires one window of history after its drop. Pure
+ * functions.
+ */
 public record DropWindows(GlobalDirectoryState state) {
-  /** After repeated loads of a table, its oldest predecessor and this many newest ones stay. */
+  /**
+   * If repeated loads have replaced a table, only its oldest predecessor and this many newest ones
+   * stay for their whole window.
+   */
   static final int REPLACED_MAX = 10;
 
-  /** The others stay this long, so that a backup can read their last changes. */
+  /** The other predecessors stay this long, so that a backup can read their last changes. */
   static final Duration REPLACED_GRACE = Duration.ofMinutes(10);
 
   /** The commands that purge the tables whose window has ended. None can hit a table in use. */
@@ -66,8 +73,9 @@ public record DropWindows(GlobalDirectoryState state) {
   }
 
   /**
-   * A table that a load has replaced during a failover must stay for the conflict records of the
-   * failed region: until the failback, and for one more window.
+   * When a kept table expires, apart from the tables that need it. A table that a load has replaced
+   * during a failover must stay for the conflict records of the failed region: until the failback,
+   * and for one more window.
    */
   private Instant ownEnd(TableSpec kept, Set<Integer> surplus) {
     Duration window = kept.attributes().history();
@@ -100,7 +108,10 @@ public record DropWindows(GlobalDirectoryState state) {
     return state.homes().of(table.name()).values().stream();
   }
 
-  /** The ids beyond {@link #REPLACED_MAX}. Without that limit, a frequent load fills the disks. */
+  /**
+   * The ids of the predecessors beyond {@link #REPLACED_MAX}. Without that limit, a frequent load
+   * fills the disks. All predecessors of a table have the same first id.
+   */
   private Set<Integer> surplus() {
     return all()
         .sorted(Comparator.comparing(DroppedTables::timeOf))

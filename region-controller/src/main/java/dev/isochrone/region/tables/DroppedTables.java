@@ -24,16 +24,21 @@ import java.util.stream.Stream;
 
 /**
  * Keeps dropped and replaced tables under reserved names for their window of history, so that they
- * can be undropped, and backups can read their last changes. Pure functions.
+ * can be undropped, and backups can read their last changes. Such a table is called <b>kept</b>,
+ * and to <b>purge</b> it removes it for good. Pure functions.
  *
- * <p>All tables of one statement or load have the same time, which is after all earlier drops. A
- * <b>group</b> is a table with the indexes and sequences of its drop. It is purged as a whole.
+ * <p>All tables of one statement or load have the same time of their drop, which is after all
+ * earlier drops. A <b>group</b> is a table with the indexes and sequences of its drop. It is purged
+ * as a whole.
  */
 public record DroppedTables(GlobalDirectoryState state) {
-  /** Further drops purge earlier ones, so that scratch tables can't fill the directory. */
+  /**
+   * The most tables that are kept. Further drops purge earlier ones, so that scratch tables can't
+   * fill the directory.
+   */
   static final int KEPT_MAX = 1_000;
 
-  /** The same for their definitions: a third of the directory. */
+  /** The limit for the definitions of all kept tables: a third of the directory. */
   private static final int KEPT_BYTES_MAX = 4 << 20;
 
   /** A name that is kept more often than this is that of a scratch table. */
@@ -57,7 +62,10 @@ public record DroppedTables(GlobalDirectoryState state) {
         : state;
   }
 
-  /** The same, and also without the dropped views and children that have values of these tables. */
+  /**
+   * Like {@code withoutPastOf}. It also purges the dropped views and children of these tables that
+   * are bound to no domain, because they have values of these tables.
+   */
   GlobalDirectoryState withoutCopiesOf(List<TableSpec> tables) {
     return new DroppedTables(withoutPastOf(tables))
         .without(kept ->
@@ -72,17 +80,26 @@ public record DroppedTables(GlobalDirectoryState state) {
             && group(kept).stream().allMatch(each -> each.attributes().links().isInternal()));
   }
 
-  /** A restored table may share the first id, too, but no load has made it. */
+  /**
+   * Whether a kept table is a predecessor of a table. A restored table may have the same first id
+   * too, but no load has made it, so it has no time of a load.
+   */
   private static boolean isReplacedBy(TableSpec kept, TableSpec table) {
     return kept.firstId() == table.firstId()
         && kept.id() < table.id()
         && !table.load().loadedAt().equals(HlcTimestamp.MIN);
   }
 
+  /**
+   * Drops a table for a caller outside SQL, and keeps it. A table that can't be kept this way goes
+   * to the plain drop, which removes or refuses it.
+   */
   CommandResult<GlobalDirectoryState> keep(TableCommand.KeepDropped drop) {
     TableChanges changes = new TableChanges(state);
     Optional<TableSpec> found = changes.find(drop.table(), drop.id());
-    // A caller may still have the id that the table had before a load.
+    // If a kept table has this name and id, the drop is a repetition. The exception is a
+    // predecessor of the table in use, because a caller may still have the id that the table had
+    // before a load.
     if (find(drop.table(), drop.id())
         .filter(kept -> !keepsAll() || found.filter(table -> isReplacedBy(kept, table)).isEmpty())
         .isPresent()) {
@@ -108,6 +125,7 @@ public record DroppedTables(GlobalDirectoryState state) {
         });
   }
 
+  /** Whether the format level keeps all tables with history that a statement or load removes. */
   boolean keepsAll() {
     return FormatFeature.ALL_DROPS_KEPT.isOn(state.formatLevel());
   }
@@ -159,7 +177,10 @@ public record DroppedTables(GlobalDirectoryState state) {
     return table.with(table.load().with(Optional.empty())).droppedAt(at);
   }
 
-  /** One drop is kept whole, even if it has more tables than the limit. */
+  /**
+   * The same version with room to keep this many more tables, which purges earlier groups. The
+   * tables of one drop are all kept, even if they are more than the limit.
+   */
   private GlobalDirectoryState withRoomFor(int count) {
     int othersMax = Math.max(0, (keepsAll() ? KEPT_MAX : Dropped.TABLES_MAX) - count);
     DroppedTables rest = this;
@@ -233,7 +254,10 @@ public record DroppedTables(GlobalDirectoryState state) {
     return state.copy(next -> rename(next, kept, table));
   }
 
-  /** A relocation knows its table by name. */
+  /**
+   * Gives a table its kept name, or its former one back, and ends its load. Refused during a
+   * relocation of the table, because the relocation knows it by name.
+   */
   private CommandResult<GlobalDirectoryState> rename(
       GlobalDirectoryState from, TableSpec table, TableSpec renamed) {
     Optional<Refusal> overlap = Overlaps.Operation.DROP.checkRelocation(state, table);

@@ -26,23 +26,25 @@ import java.util.stream.Collectors;
 
 /**
  * Finds out whether the fence of a home version has ended: regions refuse what older directories
- * have routed, and have each other's earlier writes. The result is a time after all those writes.
+ * have routed, and have each other's earlier writes. The result is a time after all those writes,
+ * or a refusal that names the regions that are behind.
  *
  * <p>A fence goes on without a region that is no home of its tables, and that all their homes
- * {@linkplain StandbyChoice#skips skip}. That is safe because the region takes no writes of these
- * tables, and inherits none of their rows until it has caught up.
+ * {@linkplain StandbyChoice#skips skip}, because it is away. That is safe because the region takes
+ * no writes of these tables, and inherits none of their rows until it has caught up.
  */
 record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 
-  /** Asks the regions that may hold the tables. */
+  /** Checks the fence in the regions that may hold the tables. */
   CompletableFuture<Outcome<HlcTimestamp>> checkObeyed(List<TableSpec> tables, int homeVersion) {
     Directory directory = state.directory();
     return check(directory, tables, holders(directory, tables), homeVersion);
   }
 
   /**
-   * Also makes sure that no failover reverts these writes. A cut is as early as the slowest heir of
-   * any table requires, so the holders of other tables count, too.
+   * Like {@code checkObeyed}, and also makes sure that no failover reverts the earlier writes. All
+   * transactional tables of a home share one cut, which is as early as the slowest heir of any of
+   * them requires. So the holders of those other tables must pass the fence too.
    */
   CompletableFuture<Outcome<HlcTimestamp>> checkDurable(List<TableSpec> tables, int homeVersion) {
     Directory directory = state.directory();
@@ -50,8 +52,9 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
   }
 
   /**
-   * The regions that a decided commit must wait for, also by later directories. A region that is
-   * returning can fall behind again.
+   * The regions that a decided commit waits for under this and all later directories. It leaves out
+   * barred regions, and also those that are returning from a failover, because they can fall behind
+   * again.
    */
   Set<Region> alwaysAwaited(Directory directory, List<TableSpec> tables) {
     List<Home> homes = homesOf(directory, tables);
@@ -95,7 +98,8 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
     awaited.removeIf(region -> isDispensable(region, homes, choice -> choice.skips(region)));
     CompletableFuture<Outcome<HlcTimestamp>> time = ask(directory, awaited, awaited, homeVersion);
     for (Region region : needed) {
-      // Until its freeze has arrived, a former home may take writes by its old directory.
+      // A skipped region may be a former home of these rows, and take writes by its old directory.
+      // So the awaited regions must at least have its freeze of that move.
       int movedAt =
           homes.stream()
               .mapToInt(home -> home.former().getOrDefault(region, 0))
@@ -116,6 +120,7 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
     return tables.stream().flatMap(table -> TableHomes.of(directory, table).stream()).toList();
   }
 
+  /** Whether a region is none of these homes, and each home's choice of standbys leaves it out. */
   private boolean isDispensable(
       Region region, List<Home> homes, Predicate<StandbyChoice> isLeftOut) {
     return homes.stream()
@@ -139,7 +144,11 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
     return state.homes().versions();
   }
 
-  /** A region that does not count is awaited only for a table that had no heir. */
+  /**
+   * Whether a region must pass the fence of a table, because it may hold its rows. A failed-over
+   * region that does not count again yet is awaited only if it is still the table's only home,
+   * because the table had no heir.
+   */
   private boolean mustAnswer(Directory directory, TableSpec table, Region region) {
     return directory.mayHold(table, region)
         && (versions().counts(region) || directory.homes(table).equals(Set.of(region)));

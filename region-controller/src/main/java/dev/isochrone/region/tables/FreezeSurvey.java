@@ -15,13 +15,19 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface FreezeSurvey {
   /**
-   * The slots of which a node has all writes up to the freezes.
+   * One node's answer: the slots of which its replicas have all writes of the asked regions, up to
+   * their freezes.
    *
-   * @param time no version that its region wrote to them before its freezes is later
+   * @param region the node's region
+   * @param time a time at or after every version that this region wrote to the slots before its
+   * freezes
    */
   record Frozen(Origin region, List<SlotRange> slots, HlcTimestamp time) {}
 
-  /** Asks for the freezes of these same regions. Always completes. */
+  /**
+   * Asks the nodes of these regions which slots have the freezes of all these regions. Always
+   * completes.
+   */
   CompletableFuture<List<Frozen>> ask(
       ClusterId cluster, List<RegionEntry> regions, int homeVersion);
 

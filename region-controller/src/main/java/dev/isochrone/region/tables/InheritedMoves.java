@@ -21,13 +21,21 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The moved homes that a hidden table of a staged commit takes over from its closed table. The
- * token of a move depends on the table's id, so the hidden table needs new tokens. Pure functions.
+ * The moved homes that a hidden table of a staged commit takes over from its closed table, or a new
+ * table from a related one. For example, if the value NL of a table has moved to us-east, it must
+ * be there in the table's replacement too. Pure functions.
+ *
+ * <p>The directory names a moved key, value or region by a <b>token</b>, a hash that depends on the
+ * table's id. So the other table needs new tokens.
+ *
+ * @param old the table that has the moved homes
+ * @param hidden the table that takes them over
  */
 record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidden) {
 
   /**
-   * Tokens depend on the id of their table, and only a name lets the directory compute new ones.
+   * Whether the directory can pass a moved home on by itself. The placements must be equal, and the
+   * moved value or region must have a name, from which the new token is computed. Keys have none.
    */
   boolean includes(MovedScope moved) {
     return moved.scope().name().isPresent() && hidden.placement().equals(old.placement());
@@ -89,6 +97,7 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
         .orElse(List.of());
   }
 
+  /** Whether a new table takes over a move: that of a named value, or an operator's of a region. */
   private static boolean isChosen(MovedScope moved) {
     return moved.scope().name().isPresent()
         && (moved.scope().kind() == ScopeId.Kind.VALUE || moved.reason() == MoveReason.OPERATOR);
@@ -99,8 +108,10 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
   }
 
   private MovedScope inherit(MovedScope moved, ScopeId scope) {
-    // No former home has any rows. But only during a failover may they count as begun at an heir,
-    // which keeps the old table until the failback.
+    // No former home has rows of the hidden table, so the former homes are dropped. The exception
+    // is a region whose failover took the rows and has ended. Without it, the rows would count as
+    // having begun at an heir, which keeps the old table until the failback. That is wanted only
+    // during a failover.
     SortedMap<Region, Integer> former = new TreeMap<>(moved.former());
     former
         .keySet()

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Applies a step of a load: a staged commit that only replaces tables. A call can name any of the
- * load's tables, so each table has the whole state. Pure functions.
+ * Applies a step of a load: a staged commit that only replaces tables. The load closes each old
+ * table, and creates a <b>hidden table</b> that the client fills. A call can name any of the load's
+ * tables, so each table stores the load's whole state ({@code Open}). Pure functions.
  *
  * <pre>
  *   after      old table               hidden table
@@ -32,6 +33,9 @@ import java.util.function.BiConsumer;
  *
  * <p>BEGIN and PREPARE raise the home version. A partition that has frozen this version refuses
  * what an older directory routed, so it obeys the step.
+ *
+ * <p>The directory remembers each table's begin and commit among its recent requests. So a repeated
+ * commit succeeds, and a late begin does not start a load that has ended again.
  */
 record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   static final Refusal ENDED =
@@ -60,7 +64,10 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     return command.tables().stream().allMatch(table -> isRemembered("commit", table.name()));
   }
 
-  /** The loads of those tables of the command that are still closed by it, in their order. */
+  /**
+   * The load's state in each table of the command that it still keeps closed, in the command's
+   * order.
+   */
   List<Open> open() {
     return command.tables().stream().flatMap(table -> open(table).stream()).toList();
   }
@@ -76,7 +83,9 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
         .filter(open -> open.role() == LoadState.Role.LOAD && open.id().equals(command.load()));
   }
 
-  /** The same if all tables can still commit. */
+  /**
+   * Like {@code open()}, but refused unless all tables are still closed, and none may lack rows.
+   */
   Outcome<List<Open>> allOpen() {
     List<Open> all = open();
     return all.size() < command.tables().size()
@@ -86,8 +95,10 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   /**
-   * Whether the hidden table may have lost acknowledged rows with a region. Only failovers and
-   * failbacks move its homes, and the epochs show that even after their end.
+   * Whether the hidden table may have lost acknowledged rows with a region. That is so if a region
+   * has begun to depart since the load began, or if a holder was failed over since its last step. A
+   * failover that has ended still shows in the epochs of the hidden table's moved homes, because
+   * only failovers and failbacks move these.
    */
   static boolean mayLackRows(GlobalDirectoryState state, Open open) {
     return state.departures().all().size() > open.departures()

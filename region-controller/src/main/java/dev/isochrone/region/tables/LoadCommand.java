@@ -26,7 +26,7 @@ public record LoadCommand(
     HlcTimestamp loadedAt,
     Optional<Successors> successors)
     implements GlobalDirectoryCommand.Feature {
-  /** The directory must remember the begin and the commit of each table. */
+  /** The most tables of a load. The directory must remember the begin and the commit of each. */
   public static final int TABLES_MAX = 100;
 
   /** See {@link LoadChanges}. */

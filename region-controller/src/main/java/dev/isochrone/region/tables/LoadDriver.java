@@ -54,7 +54,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   /** When this leader last heard of each load, by the id of its hidden table. */
   private final Map<Integer, Long> heardNanos = new ConcurrentHashMap<>();
 
-  /** When it first saw each. */
+  /** When this leader first saw each load, by the id of its hidden table. */
   private final Map<Integer, Long> begunNanos = new ConcurrentHashMap<>();
 
   private final AtomicLong lastRoundNanos = new AtomicLong();
@@ -107,6 +107,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
         });
   }
 
+  /** Notes that the load's caller is alive, and describes the load. */
   private Progress hear(LoadChanges load, String waitsFor) {
     List<Open> all = load.open();
     all.forEach(open -> heardNanos.put(open.hiddenId(), ticker.nanos()));
@@ -125,7 +126,10 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
             all.stream().mapToInt(Open::homeVersion).max().orElseThrow());
   }
 
-  /** The same for tables that a {@link DefinitionCommand} has changed. */
+  /**
+   * Checks the fence of tables that a {@link DefinitionCommand} has changed. Returns a time after
+   * all earlier writes, once each region that may hold the tables obeys this home version.
+   */
   public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
       ClusterId cluster, List<Integer> tableIds, int homeVersion) {
     Function<GlobalDirectoryState, CompletableFuture<Outcome<HlcTimestamp>>> check =
@@ -138,8 +142,8 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
                         .toList(),
                     homeVersion);
     GlobalDirectoryState known = controlPlane.global();
-    // Regions that a later directory adds begin with the change, so this one need not be the
-    // newest.
+    // Any directory with this home version will do, so the leader need not confirm its own. A
+    // region that a later directory adds begins with the changed tables.
     return (controlPlane.isGlobalLeader()
             && known.homes().versions().current() >= homeVersion
             && controlPlane.checkCluster(cluster).isEmpty())

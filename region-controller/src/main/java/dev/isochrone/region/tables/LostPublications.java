@@ -20,17 +20,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Repeats the publications that a restored directory may lack. Lost nodes may have known of them,
- * and taken later writes, which a patch would undo if it were applied again. Its calls block.
+ * Repeats the publications of staged commits that a restored directory may lack. Its calls block.
  *
- * <p>A publication follows the fence of the seal. So either the remaining regions have all rows of
- * the commit, or its tables have no later writes. A partition that has lost its majority may have
- * passed the fence, so only the others count. The homes have acknowledged all rows before the seal,
- * so that partition lacks them only as it may lack any write.
+ * <p>Suppose that the newest copy shows a decided commit with a patch. The lost directory may have
+ * published that commit, and lost nodes may have known it and taken later writes. If the patch were
+ * applied again, it would undo those writes. So this class asks the partitions how far they got.
  *
- * <p>The copy may even lack the seal, because followers apply freezes and writes whatever their own
- * directory says. Then the partitions have frozen a home version that the copy does not know.
- * Another lost change looks the same, so the operator must give up the patches.
+ * <ul>
+ * <li>The copy has the seal. A publication follows the seal's fence. So if a partition has not
+ * passed that fence, there was no publication and no later write, and the commit stays open.
+ * Otherwise the remaining regions have all rows of the commit, and it is published.
+ * <li>The copy lacks the seal. The commit may still have been sealed, because followers apply
+ * freezes and writes whatever their own directory says. Then the partitions have frozen a home
+ * version that the copy does not know. Another lost change looks the same, so the operator must
+ * give up the patches.
+ * </ul>
+ *
+ * <p>A partition that has lost its majority may have passed the fence, so it counts as if it had.
+ * The homes have acknowledged all rows before the seal, so that partition lacks them only as it may
+ * lack any write.
  *
  * @param silent the regions that the restore forgets
  * @param named the names of the nodes and regions that are lost for good
@@ -54,6 +62,10 @@ public record LostPublications(
     return state;
   }
 
+  /**
+   * Publishes a commit if all partitions may have frozen this home version. It leaves the commit
+   * open if a region is certainly behind, which needs the answers of all its remaining nodes.
+   */
   private GlobalDirectoryState publishIfFenced(GlobalDirectoryState state, String id, int fence)
       throws RefusedException {
     boolean isSealed = state.commits().find(id).orElseThrow().isSealed();
@@ -109,6 +121,7 @@ public record LostPublications(
     return state.apply(new GlobalDirectoryCommand.Timed(at, publish)).outcome().orThrow();
   }
 
+  /** Answers in the name of the partitions that have lost their majority, as if they had frozen. */
   private Stream<Frozen> lostPartitions(RegionEntry region) {
     return region.layout().partitions().stream()
         .filter(

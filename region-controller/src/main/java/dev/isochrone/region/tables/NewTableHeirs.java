@@ -22,8 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Gives a new table homes for the rows of regions that are failed over or removed. An index or a
- * successor gets the heirs of its table if it can. Pure functions.
+ * Gives a new table homes for the rows that its rule would place in a region that is failed over or
+ * removed. For example, an index that is created while eu-west is failed over must have its entries
+ * for eu-west at that region's heir. Pure functions.
+ *
+ * <p>The heirs are copied from <b>models</b>, existing tables that already have them. The first
+ * model is the table that the new one replaces or belongs to, so an index or a replacement gets the
+ * heirs of its table if it can.
  *
  * @param state has the table, which has no rows yet
  */
@@ -42,7 +47,11 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
     return !rows.former().keySet().containsAll(rows.takenFrom());
   }
 
-  /** Only the heirs in other tables tell in which domain a removed region was. */
+  /**
+   * Gives the table the heirs of removed regions, if its rows name their region in a column. They
+   * come from models with the same domains, because only the heirs in other tables tell in which
+   * domain a removed region was.
+   */
   private GlobalDirectoryState withHeirsOfRemoved() {
     if (state.departures().all().isEmpty()
         || !(table.placement().rule() instanceof HomeRule.ByRegionColumn)) {
@@ -56,7 +65,10 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
             next.departures = next.departures.withHeir(table.id(), removed, heir)));
   }
 
-  /** The rows that name a region which has left their domain have a moved value. */
+  /**
+   * Gives a home to the rows whose region column names a region that has left the table's domain.
+   * The rule no longer covers these rows, so they take the moved value that a model has for them.
+   */
   private GlobalDirectoryState withFormerMembers() {
     if (!FormatFeature.FORMER_HOMES.isOn(state.formatLevel())
         || !(table.placement().rule() instanceof HomeRule.ByRegionColumn)) {
@@ -89,7 +101,10 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
     return moved.isEmpty() ? state : state.copy(next -> next.homes = next.homes.with(moved));
   }
 
-  /** The rows have no former home, so they wait for nothing. A failback moves them like others. */
+  /**
+   * The scope of rows that begin at an heir. They have no former home, so the heir waits for
+   * nothing. A failback moves them like others.
+   */
   private MovedScope beginningAt(Region heir, MovedScope rows) {
     return new MovedScope(
         table.name(),

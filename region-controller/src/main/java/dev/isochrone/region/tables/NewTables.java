@@ -74,7 +74,10 @@ record NewTables(GlobalDirectoryState state) {
     return added;
   }
 
-  /** The next members of a domain would not get the new table's rows. */
+  /**
+   * Refuses a table in a domain whose regions a relocation is changing. The domain's next members
+   * would not get the new table's rows.
+   */
   private Optional<Refusal> checkDomainsStay(TableSpec table) {
     return state
         .relocation()

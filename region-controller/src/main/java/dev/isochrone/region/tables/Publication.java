@@ -20,11 +20,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The end of a staged commit. It opens the tables, shows the hidden ones, and then changes the
- * definitions like any DDL. Pure functions.
+ * The end of a staged commit, in one change of the directory. It opens the closed tables, shows the
+ * hidden ones, and then changes the definitions like any DDL. A decided commit stores its
+ * publication until then. Pure functions.
  *
  * @param change has the commit's id. It creates nothing: new and replaced tables are among the
- *     changed ones, with the ids of their hidden tables
+ * changed ones, with the ids of their hidden tables
  */
 public record Publication(DefinitionCommand change) implements OpenCommit.Decision {
 
@@ -32,8 +33,10 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
   record Plan(GlobalDirectoryState state, Publication publication) {}
 
   /**
-   * Plans a gateway's change. Empty new tables become hidden ones too, so that their room is taken,
-   * and failovers and removals of regions give them heirs.
+   * Translates the change that a gateway wants into a publication, in which new and replaced tables
+   * have the ids of their hidden tables. A new table without uploaded rows gets a hidden table
+   * here. That reserves its room in the directory, and lets failovers and removals of regions give
+   * it heirs.
    */
   static Plan plan(GlobalDirectoryState state, DefinitionCommand wanted) throws RefusedException {
     Checks.require(DefinitionChanges.checkBasis(state, wanted.basis()));
@@ -115,7 +118,10 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
         : new DroppedTables(defined).withoutCopiesOf(defined.sqlTables().inUse(bound));
   }
 
-  /** The past of such a table is stored outside its domains. */
+  /**
+   * Whether the part replaces a table without residency by one with residency domains. The past of
+   * such a table is stored outside its domains, so the publication purges it.
+   */
   private static boolean getsResidency(Map<TableName, TableSpec> tables, Open part) {
     return part.role() == Role.REPLACEMENT
         && ClosedTables.getsResidency(
@@ -129,7 +135,8 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
     }
     TableSpec old = ClosedTables.get(tables, part.table());
     if (part.role() == Role.REPLACEMENT) {
-      // Its links may have the next names already, which the change would rename once more.
+      // The hidden table's links may already have the new names of other tables, which the change
+      // would rename once more. So it takes the old table's links.
       TableSpec hidden = ClosedTables.get(tables, part.hiddenName());
       tables.put(hidden.name(), hidden.with(hidden.attributes().with(old.attributes().links())));
       return;

@@ -7,7 +7,10 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import java.util.Optional;
 
-/** Sets ids aside that no table will get. SQL gives them to new tables as their first ids. */
+/**
+ * Sets table ids aside that no table will get as its id. SQL gives them to new tables as their
+ * <b>first id</b>, the id that identifies a table through all its replacements.
+ */
 public record ReserveTableIds(String requestId) implements GlobalDirectoryCommand.Feature {
   public static final int COUNT = 64;
 

@@ -106,9 +106,9 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Only changes whether the rows follow their users. The table may have rows as soon as it is
-   * known, and the directory can't prove that it has none: a distant node may just have accepted a
-   * write.
+   * Changes whether the rows follow their users, and refuses any other change of the placement. The
+   * table may have rows as soon as it is known, and the directory can't prove that it has none: a
+   * distant node may just have accepted a write.
    */
   private CommandResult<GlobalDirectoryState> setPlacement(
       TableSpec table, TableSpec.Placement placement) {
@@ -123,7 +123,10 @@ record TableChanges(GlobalDirectoryState state) {
                 + " may hold rows; change its homes and copies with 'isochrone table relocate', or create a new table");
   }
 
-  /** Of a dropped table, only the ancestry can change. */
+  /**
+   * Replaces a table's attributes. In a dropped table that is kept, only the ancestry can change,
+   * the record of where its rows come from.
+   */
   private CommandResult<GlobalDirectoryState> setAttributes(TableCommand.SetAttributes set) {
     Ancestry wanted = set.attributes().ancestry();
     Optional<TableSpec> kept =
@@ -164,7 +167,9 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * A restore sets definitions once the tables have their rows. Nothing else may skip the fence.
+   * Refuses to change the SQL definition, the links or the survival of a table that has a
+   * definition, because only DDL fences such a change. A table without a definition may get one: a
+   * restore sets definitions once the tables have their rows.
    */
   private static Optional<Refusal> checkSameDefinition(TableSpec table, TableAttributes next) {
     TableAttributes old = table.attributes();
@@ -175,6 +180,11 @@ record TableChanges(GlobalDirectoryState state) {
         : SqlTables.checkNoDefinition(table, "ALTER TABLE");
   }
 
+  /**
+   * Drops a table for good. A table that SQL defines is refused while it is in use, and so is one
+   * in a staged commit, unless it is a lost patch. If the table is gone but its id has existed, the
+   * drop counts as a repetition.
+   */
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
     if (table.filter(ClosedTables::isStaged).isPresent()) {
@@ -213,13 +223,19 @@ record TableChanges(GlobalDirectoryState state) {
     return withTables(tables -> tables.put(table.name(), table), idCounters);
   }
 
-  /** A caller may still have the id that the table had before a load. */
+  /**
+   * The table with this name, if it has or has had this id. A caller may still have the id that the
+   * table had before a load.
+   */
   Optional<TableSpec> find(TableName name, int id) {
     return Optional.ofNullable(state.tables().get(name))
         .filter(table -> table.hasHadId(id) && !belongsToAnother(id, table));
   }
 
-  /** A first id can be reserved before a former table of the same name got its id. */
+  /**
+   * Whether an id is that of an unrelated table. A table counts all ids from its first id on as its
+   * own. But a first id can be reserved before a former table of the same name got its id.
+   */
   private boolean belongsToAnother(int id, TableSpec table) {
     TableSpec other = state.sqlTables().byId().get(id);
     return FormatFeature.STAGED_COMMITS.isOn(state.formatLevel())

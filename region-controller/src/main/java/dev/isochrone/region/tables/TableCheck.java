@@ -46,7 +46,10 @@ public final class TableCheck {
         : Optional.empty();
   }
 
-  /** Leaves out what this format level can do without, and refuses a promise that it can't keep. */
+  /**
+   * The attributes without those that this format level can't store, and can do without. Refuses
+   * {@code survive = 'region'} instead of leaving it out, because it is a promise.
+   */
   public static TableAttributes storable(TableAttributes attributes, int formatLevel)
       throws RefusedException {
     if (attributes.survivesRegion()

@@ -14,7 +14,10 @@ import java.util.Optional;
  *
  * @param cluster empty if its disk belongs to no cluster yet
  * @param raft its name and Raft address
- * @param stalls the others pass them on to their nodes, because a witness has none
+ * @param global its place in the Raft group of the global directory
+ * @param region its place in the Raft group of its region's directory
+ * @param stalls its work that does not advance. The other controllers pass this on to their nodes,
+ * because a witness region has no nodes
  */
 public record ControllerReport(
     String clusterName,
@@ -29,7 +32,10 @@ public record ControllerReport(
     return new ControllerReport(clusterName, cluster, instance, raft, global, region, others);
   }
 
-  /** Whether it waits in this generation's group, with a disk that the directory knows. */
+  /**
+   * Whether the controller could vote in the global directory: it has opened this generation's
+   * group, and the directory knows its disk.
+   */
   public boolean isReadyToVote(GlobalDirectoryState directory, Generation generation) {
     return global.role() != Seat.Role.WAITING
         && global.generation().equals(generation)

@@ -15,7 +15,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The controllers that may vote in one directory, and what those that answer say about its group.
+ * The controllers that may vote in one directory, and what those that answered a survey say about
+ * its Raft group. From that it concludes whether the group has a majority, and who may restore it.
+ *
+ * <p>The group's members are <b>disks</b>: a controller that has lost its disk returns under a new
+ * name ({@link DiskName}). Each restore founds a new group, the next {@link Generation}, and only
+ * the members of the latest one count as voters.
  *
  * @param controllers all that stay in the cluster
  * @param seats the answers, by controller
@@ -34,7 +39,10 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
         .orElse(Generation.FIRST);
   }
 
-  /** The disks that vote, as the best informed voter knows them; none if no voter answers. */
+  /**
+   * The disks that vote, as the voter with the highest term knows them, the leader if it answers.
+   * None if no voter answers.
+   */
   public List<NodeId> members() {
     return answeringVoters()
         .map(Map.Entry::getValue)
@@ -65,8 +73,8 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   }
 
   /**
-   * Whether the group has committed the departure of this member, and has not admitted it again up
-   * to the member's term.
+   * Whether the group has committed the removal of this member, and has not admitted it again up to
+   * the member's term.
    */
   public boolean hasDismissed(Seat member) {
     return answeringVoters()
@@ -78,7 +86,10 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
                 && !seat.members().contains(member.disk()));
   }
 
-  /** The controller that restores the directory: a voter if there is one, for its log. */
+  /**
+   * The controller that restores the directory: the first voter by name, because it has a log.
+   * Without any voter, it is the first controller whose disk was accepted.
+   */
   public Optional<NodeId> restorer() {
     return answeringVoters()
         .findFirst()
@@ -90,15 +101,19 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
         .map(Map.Entry::getKey);
   }
 
-  /** Whether one voter answers, and every majority includes it. Its log then has every commit. */
+  /**
+   * Whether exactly one voter answers, in a group of one or two. Every majority includes that
+   * voter, so its log has every commit.
+   */
   public boolean hasCompleteLog() {
     return answeringVoters().count() == 1 && members().size() <= 2;
   }
 
   /**
-   * Whether the controllers may restore the directory without an operator. Every controller
-   * answers, so each missing vote is on a disk that another one has replaced. And waiting gains
-   * nothing: the remaining log is complete, or none remains.
+   * Whether the controllers may restore the directory without an operator. There is no majority,
+   * and it can't come back: every controller answers, so each missing vote is on a disk that
+   * another one has replaced. And waiting gains nothing: the remaining log is complete, or none
+   * remains.
    */
   public boolean isRestorable() {
     return !hasMajority()
@@ -108,13 +123,20 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
         && members().stream().allMatch(disk -> isAnswering(disk) || !isRunning(disk));
   }
 
-  /** A new disk takes a later name only after it has waited for the former one. */
+  /**
+   * Whether a controller answers, and its former disk is not expected back. That holds if its disk
+   * was accepted, or if it asks for a later name, which it does only after it has waited for the
+   * former disk.
+   */
   private boolean hasFinalDisk(NodeId controller) {
     Seat seat = seats.get(controller);
     return seat != null && (seat.role() != Role.WAITING || !seat.disk().equals(controller));
   }
 
-  /** A member that has not learned of its admission yet runs, but does not answer as a voter. */
+  /**
+   * Whether a controller runs with this disk. A member that has not learned of its admission yet
+   * runs, but does not answer as a voter.
+   */
   private boolean isRunning(NodeId disk) {
     return seats.values().stream()
         .anyMatch(seat -> seat.disk().equals(disk) && seat.role() != Role.WAITING);
@@ -124,7 +146,10 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
     return answeringVoters().anyMatch(voter -> voter.getValue().role() == role);
   }
 
-  /** The members of the latest generation, unless their group has no directory. */
+  /**
+   * The answers from members of the latest generation. It leaves out the members of a group whose
+   * leader reports that it has no directory.
+   */
   private Stream<Map.Entry<NodeId, Seat>> answeringVoters() {
     Generation latest = generation();
     List<NodeId> empty =

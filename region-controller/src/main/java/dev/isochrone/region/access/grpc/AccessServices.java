@@ -105,8 +105,11 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
   }
 
   /**
-   * Checks the format level before the proposal, because a controller of the first release stops at
-   * such an entry. Returns the cluster of this controller.
+   * Refuses a request for a feature that the cluster's format level does not allow, and otherwise
+   * returns the cluster's id. The check precedes the proposal, because a controller of the first
+   * release stops at a log entry that it can't read.
+   *
+   * @param lack completes "servers of 0.1.0 ..." in the message
    */
   private ClusterId requireFeature(FormatFeature feature, String lack) throws RefusedException {
     GlobalDirectoryState global = controlPlane.global();

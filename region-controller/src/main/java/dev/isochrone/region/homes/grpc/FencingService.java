@@ -95,7 +95,7 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
     }
   }
 
-  /** Also a node that gets no lease learns who votes. */
+  /** The answer names the voters even without a grant, so that the node learns whom to ask. */
   private RenewLeaseAnswer toAnswer(Outcome<Integer> renewal) {
     RenewLeaseAnswer.Builder answer = RenewLeaseAnswer.newBuilder();
     voters.get().forEach(voter -> answer.addVoter(EndpointWire.toProto(voter)));

@@ -69,6 +69,10 @@ public record CommitsService(
         : controlPlane.withConfirmed(cluster, state -> answer(state, request));
   }
 
+  /**
+   * Renews the commit, and answers with its phase. If the caller asks for it, the answer also says
+   * whether the commit's fence has ended.
+   */
   private CompletableFuture<Outcome<StepCommitAnswer.Builder>> answer(
       GlobalDirectoryState state, StepCommitRequest request) {
     String id = request.getCommit();

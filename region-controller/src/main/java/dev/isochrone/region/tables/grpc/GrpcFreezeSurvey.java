@@ -27,10 +27,12 @@ public record GrpcFreezeSurvey(
   /** A node that hangs must not use up the time that a client gives the whole call. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
+  /** The survey for fences: of loads, DDL and staged commits. */
   public static GrpcFreezeSurvey ofLoads(Channels channels) {
     return new GrpcFreezeSurvey(channels, FreezesGrpc.getFindFrozenMethod());
   }
 
+  /** The survey that also requires each replica to have done its work for a relocation's stage. */
   public static GrpcFreezeSurvey ofRelocations(Channels channels) {
     return new GrpcFreezeSurvey(channels, FreezesGrpc.getFindRelocatedMethod());
   }

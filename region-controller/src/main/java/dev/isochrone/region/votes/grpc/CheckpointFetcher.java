@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Fetches a directory from another controller.
+ * Fetches the checkpoint of a directory from another controller. Blocks.
  *
  * @param group the directory's Raft group
  * @param controllers the internal addresses of all members, by controller

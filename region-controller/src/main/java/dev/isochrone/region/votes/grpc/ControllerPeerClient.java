@@ -52,7 +52,10 @@ public record ControllerPeerClient(ControllerClient controllers) {
     return mirror(known, Duration.ZERO);
   }
 
-  /** The same after the controller has waited this long for a newer version. */
+  /**
+   * Like {@code mirror(GlobalDirectoryState)}, but the controller waits up to this long for a newer
+   * version.
+   */
   public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(
       GlobalDirectoryState known, Duration wait) {
     MirrorRequest request =
