@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** Reaches the backends of any node, this one included. Thread-safe; calls end within seconds. */
+/**
+ * Lists and signals the <b>backends</b> of any node, this one included. As in PostgreSQL's {@code
+ * pg_stat_activity}, a backend is a session of SQL, or a transaction without one. Thread-safe;
+ * calls end within seconds.
+ */
 public interface BackendCalls {
   /** The session with a pid, or all backends. Other nodes leave out those without locks. */
   CompletableFuture<Outcome<List<Backend>>> list(NodeEntry node, OptionalInt pid);

@@ -25,8 +25,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes the multi-master rows of one commit. Each batch has a write session, so it can be repeated
- * after an election and still adds to its counters once. Not thread-safe.
+ * Writes the multi-master rows of one commit. Such rows have no locks and no two-phase commit, so
+ * each <b>batch</b>, the rows of one partition key, is a plain write. Several are under way at
+ * once. Not thread-safe.
+ *
+ * <p>Each batch has a write session, so it can be repeated after an election and still adds to its
+ * counters only once. If a batch fails after anything may have been written, the error says that
+ * the commit may be partial.
  */
 final class BatchSender {
   private static final int UNANSWERED_MAX = 128;
@@ -36,7 +41,7 @@ final class BatchSender {
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
 
-  /** The rows of a batch that are worth another write after a failed condition. */
+  /** After a failed condition, returns those rows of the batch that are worth another write. */
   private final UnaryOperator<Batch> reduce;
 
   private final Queue<Sent> unanswered = new ArrayDeque<>();
@@ -130,6 +135,10 @@ final class BatchSender {
     }
   }
 
+  /**
+   * Handles a batch's final refusal. After a failed condition, it sends the batch again if {@code
+   * reduce} has removed some rows. Otherwise the commit fails.
+   */
   private void onFailed(Batch batch, Refusal refusal) {
     Batch rest = refusal.code() == RefusalCode.CONDITION_FAILED ? reduce.apply(batch) : batch;
     if (refusal.code() == RefusalCode.TOO_FEW_REGIONS) {
@@ -143,7 +152,10 @@ final class BatchSender {
     }
   }
 
-  /** Notes a doubt, and returns whether another attempt may succeed. */
+  /**
+   * Notes whether the refused attempt may have written, and returns whether another one may
+   * succeed.
+   */
   private boolean onRefused(Refusal refusal) {
     boolean isUnknown = refusal.kind() == RefusalKind.UNKNOWN;
     mayHaveWritten |= isUnknown;

@@ -42,7 +42,10 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
     return context.node().self().id().name();
   }
 
-  /** A region that has failed over is not asked, because each query would wait for it. */
+  /**
+   * Lists the backends of the nodes. A region that has failed over is not asked, because each query
+   * would wait for it.
+   */
   @Override
   public Listing list(boolean asksOtherRegions) {
 
@@ -51,6 +54,7 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
             servingNodes(asksOtherRegions),
             node -> context.backends().list(node, OptionalInt.empty()));
     Listing known = merge(answers);
+    // A blocker whose node has not answered gets a placeholder, so that the wait still shows.
     Stream<Backend> unknown =
         known.backends().stream()
             .flatMap(backend -> backend.locks().blockers().stream())

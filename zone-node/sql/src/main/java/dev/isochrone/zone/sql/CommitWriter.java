@@ -11,7 +11,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link BulkWriter} that can be cancelled, and throws {@code SqlException}. Not thread-safe. */
+/**
+ * Writes the rows of a staged commit in sorted blocks. It wraps a {@link BulkWriter}, so that it
+ * can be cancelled, and throws {@code SqlException}. Not thread-safe.
+ */
 final class CommitWriter implements AutoCloseable {
   private final BulkWriter rows;
   private final Waiter waiter;

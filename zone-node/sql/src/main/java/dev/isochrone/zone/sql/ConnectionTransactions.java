@@ -65,6 +65,7 @@ final class ConnectionTransactions {
             .toList());
   }
 
+  /** Describes an awaited row lock under the name that {@code pg_locks} shows for its mode. */
   private static LockState.Lock awaited(Locking.Wanted wanted) {
     String mode =
         switch (wanted.mode()) {

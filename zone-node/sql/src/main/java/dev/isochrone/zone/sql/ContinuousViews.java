@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
- * Advances the continuous views whose {@link Progress} is in a partition that this node leads.
+ * Keeps continuous views up to date: materialized views that follow the changes of their source.
+ * Each view is advanced by the node that leads the partition with its {@link Progress}.
  * Thread-safe; never blocks.
  */
 public final class ContinuousViews implements AutoCloseable {
@@ -105,7 +106,7 @@ public final class ContinuousViews implements AutoCloseable {
       }
     }
 
-    /** Returns false while a step is under way. Otherwise no step begins afterwards. */
+    /** Ends the task for good, unless a step is under way. Returns whether it has ended. */
     boolean tryEnd() {
       boolean isIdle = isRunning.compareAndSet(false, true);
       if (isIdle) {
@@ -115,7 +116,10 @@ public final class ContinuousViews implements AutoCloseable {
       return isIdle;
     }
 
-    /** It goes on while the view is behind by more than a tick. */
+    /**
+     * Takes one step. If that took longer than a tick, the view is behind, and the next step starts
+     * at once.
+     */
     private void run(Table view) {
       work = "the continuous view " + view.spec().label();
       boolean isBehind = false;
@@ -139,7 +143,9 @@ public final class ContinuousViews implements AutoCloseable {
     }
   }
 
-  /** Leaves out the error's message, which may quote values. */
+  /**
+   * Describes an error for the node's status. It leaves out the message, which may quote values.
+   */
   private static Stalls.Cause causeOf(SqlException error, Table view) {
     String text =
         "SQLSTATE %s, %s"

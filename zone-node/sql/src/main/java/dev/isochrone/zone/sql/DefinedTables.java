@@ -50,8 +50,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * Serves requests of gRPC for tables that SQL defines, so that their constraints and indexes hold
- * whichever interface writes. The engine blocks, so it runs on bounded pools. Thread-safe; never
- * blocks.
+ * whichever interface writes. Thread-safe; never blocks.
+ *
+ * <p>Each request runs through the engine as a {@link DocumentStatement}. A <b>plain write</b>,
+ * which belongs to no transaction of its caller, gets one of its own, and is repeated after a
+ * conflict. The engine blocks, so all this runs on bounded pools.
  */
 public final class DefinedTables implements DefinedWrites, DefinedStatements, AutoCloseable {
   static final int THREADS_MAX = 64;
@@ -71,12 +74,19 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   private final Engine engine;
   private final Caller node;
 
-  /** Plain writes that wait for a lock must leave threads to its holder. */
+  /**
+   * The pool for plain writes. They have their own, because while they wait for a lock, its holder
+   * needs a thread of {@code statements}.
+   */
   private final ExecutorService plainWrites;
 
-  /** Writes that wait for a standby must leave threads to those of other tables. */
+  /**
+   * The pool for plain writes to tables with {@code survive = 'region'}. These wait for a standby,
+   * and must leave threads to the writes of other tables.
+   */
   private final ExecutorService survivingWrites;
 
+  /** The pool for requests within the callers' own transactions. */
   private final ExecutorService statements;
 
   public DefinedTables(NodeStores stores, Engine engine, Caller node) {
@@ -157,7 +167,11 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     return table.attributes().survivesRegion() ? survivingWrites : plainWrites;
   }
 
-  /** A client with a directory refreshes it, and then leaves the session out. */
+  /**
+   * Refuses what a plain write to a table with homes can't have: a write session, a causal context,
+   * or a patch that does more than set columns. A client that routes by a directory gets {@code
+   * RULE_CHANGED} for a session, so it refreshes its directory, and then leaves the session out.
+   */
   private static void checkPlain(TableSpec table, WriteRequest request) throws RefusedException {
     RequestHeader header = request.header();
     if (header.session().isPresent()) {
@@ -215,6 +229,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
         new Version(
             place.home().epoch(), new Stamp(statement.commit(request.concern()).time(), origin));
     WriteAnswer answer = new WriteAnswer(header(request, place.home(), version));
+    // The answer names the key only if the node has completed it with a region.
     return request.rows().get(0).key().in(table).orThrow().equals(keys.get(0))
         ? answer
         : answer.withKey(keys.get(0));
@@ -235,7 +250,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     return rows;
   }
 
-  /** The documents that a write leaves, if its conditions hold. */
+  /** Locks the rows of a write, checks their conditions, and returns their next documents. */
   private static Map<Key, Optional<Document>> lockAndResolve(
       DocumentStatement statement,
       TableSpec table,
@@ -271,8 +286,10 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     }
 
     /**
-     * The columns that stay unless the write names them. A client of 0.3.0 merges by writing back
-     * the version that it has read, without the values that the stored document only implies.
+     * The values of a stored row that stay unless the write names them: all for a merge or patch,
+     * and none for a put. There is one exception. A client of 0.3.0 merges by a conditional put of
+     * the version that it has read, which lacks the values that the stored document only implies.
+     * So these stay.
      */
     Document kept(ColumnView view, Document stored, RowWrite row, boolean isMerge) {
       if (isMerge || row.patch().isPresent()) {
@@ -406,6 +423,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     T run() throws RefusedException;
   }
 
+  /** Runs blocking work on a pool, and turns its errors, or a full pool, into refusals. */
   public static <T> CompletableFuture<Outcome<T>> on(Executor pool, Work<T> work) {
     try {
       return CompletableFuture.supplyAsync(() -> outcomeOf(work), pool);

@@ -10,14 +10,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The changes of the directory that DDL needs. Calls block, and throw {@code SqlException}. */
+/**
+ * The changes of the directory that DDL and large transactions need. Calls block, and throw {@code
+ * SqlException}.
+ *
+ * <p>DDL without rows is a single {@code change}. Anything else is a staged commit, whose steps are
+ * in {@code Commit}.
+ */
 public interface DirectoryChanges {
 
   /**
-   * The definition of a hidden table.
+   * The definition of a hidden table, which gets rows of a staged commit before any reader sees
+   * them.
    *
-   * @param table has the id of the table that it replaces or patches. A new one has a reserved
-   *     first id. A patch gets the key and the placement of its table
+   * @param table for a replacement or a patch, it has the id of the table that is replaced or
+   * patched. For a new table, it has a reserved first id. A patch gets the key and the placement of
+   * its table
    * @param lockHolder as in {@link LoadState.Open}
    */
   record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
@@ -53,9 +61,10 @@ public interface DirectoryChanges {
     List<TableSpec> create(List<Hidden> tables);
 
     /**
-     * Gives a replacement moved homes of its table, before it is filled.
+     * Gives a replacement the moved homes of the table that it replaces, before it is filled.
      *
-     * @param tokens those in the replacement, by those in its table
+     * @param tokens maps the token by which the directory knows each moved key or value in the old
+     * table to its token in the replacement
      */
     void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens);
 
@@ -66,7 +75,8 @@ public interface DirectoryChanges {
      * Takes all remaining steps.
      *
      * @param applyPatches writes every row of every patch; runs again after a failover or an error
-     * @return false if the basis of the change is outdated; the caller may try a newer one
+     * @return false if tables have changed since the state on which the change is based; the caller
+     * may try again with a newer one
      */
     boolean commit(TableChange change, Runnable applyPatches);
 
@@ -83,7 +93,10 @@ public interface DirectoryChanges {
   /** Sends nothing yet. The id has at most 200 characters, and is never used again. */
   Commit begin(String id, Waiter waiter);
 
-  /** Finishes a decided commit, unless the controllers have heard of it within 15 seconds. */
+  /**
+   * Finishes another node's decided commit, unless the controllers have heard from that commit
+   * within the last 15 seconds.
+   */
   void takeOver(String id, Waiter waiter, Runnable applyPatches);
 
   /**
@@ -93,7 +106,8 @@ public interface DirectoryChanges {
   void change(TableChange change, Waiter waiter);
 
   /**
-   * The same if some of its tables are held, and so need no fence. Fails with {@code
+   * Like {@code change}, for a change of which some tables are <b>held</b>: their partitions keep
+   * all writers out until the next freeze, so they need no fence. Fails with {@code
    * CONDITION_FAILED} unless the directory still has the home version of these holds.
    */
   void changeHeld(TableChange change, Set<Integer> held, int homeVersion, Waiter waiter);

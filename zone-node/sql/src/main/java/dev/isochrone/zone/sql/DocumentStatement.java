@@ -41,13 +41,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One request of gRPC that runs through the engine, in a given transaction. Its calls block, and
- * throw {@code SqlException}.
+ * Runs one request of gRPC through the SQL engine, in a given transaction of the node. The request
+ * has keys and documents instead of SQL text, and the engine keeps the table's constraints and
+ * indexes. Its calls block, and throw {@code SqlException}.
  */
 final class DocumentStatement {
   private static final String SAVEPOINT = "write with constraints";
 
-  /** While expiry waits for a child's lock, the writers of all its parents wait, too. */
+  /**
+   * Short, because expiry has locked a batch of parents. While it waits for the lock of one child,
+   * the writers of all these parents wait, too.
+   */
   private static final Duration EXPIRY_LOCK_WAIT_MAX = Duration.ofSeconds(2);
 
   private final StoreContext context;
@@ -134,8 +138,8 @@ final class DocumentStatement {
   }
 
   /**
-   * Puts rows together. It fails if one of them is locked, because its wait would keep other
-   * transactions from all the others.
+   * Puts many rows together. It fails at once if one of them is locked, because while it waited, it
+   * would keep other transactions from all the other rows.
    */
   void putBlock(TableSpec table, Map<Key, Document> rows) {
     rows.keySet().forEach(key -> admitReplicas(table, key, Action.WRITE));
@@ -172,10 +176,12 @@ final class DocumentStatement {
     return new DefinedWrites.Expired(unchanged.size(), candidates.referenced());
   }
 
+  /** Checks the grants for the copies of a global table's row in the other homes. */
   private void admitReplicas(TableSpec table, Key key, Action action) {
     grants.writeReplicas(table, writer.otherReplicas(table, key), action);
   }
 
+  /** Runs writes within a savepoint, so that a failure leaves the transaction as it was. */
   private void atomically(TableSpec table, Runnable writes) {
     locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
@@ -193,7 +199,10 @@ final class DocumentStatement {
     }
   }
 
-  /** A delete gives even a row that is absent a new version, as in any other table. */
+  /**
+   * Puts or deletes a row. A deletion gives even an absent row a new version, as in tables that SQL
+   * does not define.
+   */
   private void writeRow(TableSpec table, Key key, Optional<Document> document) {
     admitReplicas(table, key, document.isPresent() ? Action.WRITE : Action.DELETE);
     if (document.isPresent()) {
@@ -216,8 +225,8 @@ final class DocumentStatement {
   }
 
   /**
-   * The rows with these values in an index. A limit of 0 asks for all, and fails if they don't fit
-   * a get.
+   * The rows with these values in an index. A limit of 0 asks for all, and fails if there are more
+   * than one get can read.
    */
   List<Transaction.Row> lookUp(TableSpec table, String index, Key values, int limit) {
     if (table.isMultiMaster()) {

@@ -16,13 +16,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks whether the definitions of tables allow a relocation to another domain. A node does this,
- * because the controllers can't read definitions.
+ * Checks whether the definitions of tables allow a relocation of rows to another residency domain.
+ * A node does this, because the controllers can't read definitions.
+ *
+ * <p>It concerns the <b>divided</b> tables: those with residency by home, in which each row belongs
+ * to the domain of its home. No transaction spans two domains, so a row must leave together with
+ * its parents and children.
  */
 public final class DomainExits {
   private DomainExits() {}
 
-  /** Checks a table, and all that foreign keys would take along. */
+  /** Checks a table, and all tables that foreign keys connect with it. */
   public static Optional<Refusal> check(NodeStores stores, Engine engine, TableName name) {
     Schema schema = engine.schemaOf(stores.tables()).around(name);
     Iterable<Table> connected =
@@ -58,6 +62,10 @@ public final class DomainExits {
     return table.spec().placement().isResidentByHome();
   }
 
+  /**
+   * Whether a foreign key gives children the home of their parent: it has all columns that decide
+   * the home, at the same positions on both sides, and the homes are not chosen by a hash.
+   */
   private static boolean hasHomeColumns(Reference key) {
     List<Integer> ofChild = findHomeColumns(key.child(), key.childColumns());
     return !ofChild.contains(-1)
@@ -65,6 +73,7 @@ public final class DomainExits {
         && !(key.child().spec().placement().rule() instanceof HomeRule.ByHash);
   }
 
+  /** For each column that decides the home, its place among these columns; -1 if it is missing. */
   private static List<Integer> findHomeColumns(Table table, List<Integer> positions) {
     List<String> fields = Lists.transform(positions, at -> table.columns().get(at).field());
     return Lists.transform(

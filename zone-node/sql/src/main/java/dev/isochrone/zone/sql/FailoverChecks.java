@@ -51,15 +51,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies and repairs tables after each event that may have torn transactions. Every failover
- * counts, because the directory does not know whether the heir was the standby of every commit.
- * Thread-safe; never blocks.
+ * Verifies indexes and foreign keys, and repairs the indexes, after each event that may have torn
+ * transactions. Every failover counts, because the directory does not know whether the heir was the
+ * standby of every commit. Thread-safe; never blocks.
  *
- * <p>Each node keeps a file with the last events and the tables that it has not found clean since.
- * So a restart or an election can repeat a check, but never skips one.
+ * <p>A table is checked by the leader of the first partition in each region that {@code checkersOf}
+ * names. Each node keeps a file with the last events and the tables that it has not found clean
+ * since. So a restart or an election can repeat a check, but never skips one.
  *
  * <p>The upgrade from 0.4.0 is such an event for tables with {@code home_of}, because that release
- * could leave rows away from their parents.
+ * could leave rows in other homes than their parents.
  */
 public final class FailoverChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverChecks.class);
@@ -144,6 +145,7 @@ public final class FailoverChecks implements AutoCloseable {
     Store store = stores.storeOf(caller);
     String events = listEvents(store);
     Directory directory = stores.context().directory();
+    // Rows still change until the cuts and departures have ended.
     if (events.isEmpty()
         || !directory.overrides().versions().openCuts().isEmpty()
         || directory.departures().stream().anyMatch(Departure::isPending)) {
@@ -184,7 +186,10 @@ public final class FailoverChecks implements AutoCloseable {
     }
   }
 
-  /** The longer a damage has lasted, the rarer its checks are. */
+  /**
+   * The pause before a table is checked again. The longer its damage has lasted, the longer the
+   * pause.
+   */
   private Duration pauseAfter(long startNanos, Optional<Damage> damage) {
     long now = node.ticker().nanos();
     long took = now - startNanos;
@@ -194,8 +199,8 @@ public final class FailoverChecks implements AutoCloseable {
   }
 
   /**
-   * Changes with each failover, return on older disks, restore of the directory and lost region,
-   * and with the upgrade.
+   * A text that names the events so far. It changes with each failover, return on older disks,
+   * restore of the directory and lost region, and with the upgrade.
    */
   private String listEvents(Store store) {
     return Streams.concat(
@@ -207,7 +212,10 @@ public final class FailoverChecks implements AutoCloseable {
         .collect(Collectors.joining(" "));
   }
 
-  /** Continues the file if it knows these events, and otherwise lists all tables. */
+  /**
+   * Fills {@code unverified} for these events. If the file is about the same events, only its
+   * tables are left to check; otherwise all are.
+   */
   private void begin(String events) throws IOException {
     List<String> lines =
         Files.exists(file()) ? Files.readAllLines(file(), StandardCharsets.ISO_8859_1) : List.of();

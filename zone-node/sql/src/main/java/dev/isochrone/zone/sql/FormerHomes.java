@@ -14,14 +14,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Predicts for which former regions the controllers give a new table an heir. They copy the heirs
- * of the tables with the same residency, or of all tables if the new one has none. Pure.
+ * Predicts the heirs that the controllers will give a new table. Pure.
+ *
+ * <p>A table whose rows name their home in a column can get rows that name a region which is no
+ * longer a home, for example a removed one. An heir serves those rows. The controllers copy these
+ * heirs from the tables with the same residency, or from all tables if the new one has none.
  */
 final class FormerHomes {
   private FormerHomes() {}
 
   /**
-   * The heirs by the names of their predecessors.
+   * The heirs, by the names of the former homes.
    *
    * @param hasFormerMembers whether regions that have only left the table's domain count, too
    */

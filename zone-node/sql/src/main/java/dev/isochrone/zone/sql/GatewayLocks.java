@@ -15,9 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** The owners of table and advisory locks at one node. Thread-safe; never blocks. */
+/**
+ * The node-wide state of table and advisory locks: the {@link OwnerLocks} of its connections and
+ * transactions, the {@link Claims} that it sends for them, and the {@link LockKeeper} that votes on
+ * the claims of all nodes. Thread-safe; never blocks.
+ */
 public final class GatewayLocks implements NamedLocks {
-  /** Half of a pool of {@link DefinedTables}, so that writes to other tables find a thread. */
+  /**
+   * How many requests of gRPC may wait for locks at once. It is half of a pool of {@link
+   * DefinedTables}, so that writes to other tables find a thread.
+   */
   private static final int POOLED_WAITERS_MAX = DefinedTables.THREADS_MAX / 2;
 
   private final Semaphore pooledWaiters = new Semaphore(POOLED_WAITERS_MAX);
@@ -48,7 +55,10 @@ public final class GatewayLocks implements NamedLocks {
     return cluster;
   }
 
-  /** The tables that are known to need no visit in this directory. Callers add to them. */
+  /**
+   * The tables that this node may lock without a further {@code LockedTables.visit}. Callers add to
+   * the set, and it begins empty with each version of the directory.
+   */
   Set<LockName> readyAt(long directoryVersion) {
     Ready known = ready;
     if (known.directoryVersion() != directoryVersion) {

@@ -28,12 +28,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the one moment at which a weak transaction reads this region's copies, and tells which
- * tables and indexes its statement can use at that moment. It judges by the replicas of this node;
- * each read checks again. Not thread-safe.
+ * The snapshot of a <b>weak</b> transaction, which reads this region's copies instead of asking the
+ * homes. Not thread-safe.
+ *
+ * <p>Copies lag by different amounts, so a row and its index entries agree only if they are read as
+ * of the same moment. A statement therefore first <b>announces</b> the tables and indexes that it
+ * may read. This class chooses a moment that their copies can serve, and tells which indexes the
+ * statement can use at that moment. It judges by the replicas of this node; each read checks again.
+ *
+ * <p>An eventual read gets a moment only if it needs one, and a new one for each statement. Other
+ * levels keep their first moment.
  */
 final class LocalCopies implements Snapshot {
-  /** A statement avoids an older copy if it can. */
+  /** A copy that is further behind is not recent, and a statement avoids it if it can. */
   private static final Duration LAG_MAX = Duration.ofSeconds(5);
 
   private final StoreContext context;
@@ -45,10 +52,10 @@ final class LocalCopies implements Snapshot {
   /** The rows that the statement has announced, by the ids of their tables. */
   private final Map<Integer, List<ScanRange>> announced = new HashMap<>();
 
-  /** By the id of an index. A statement must get the same answer each time. */
+  /** Whether each index can be used, by its id. A statement must get the same answer each time. */
   private final Map<Integer, Boolean> usable = new HashMap<>();
 
-  // The latest times of the announced tables; see HomeTies.
+  // The latest results of HomeTies for the announced tables.
   private HlcTimestamp validatedAt = HlcTimestamp.MIN;
   private HlcTimestamp publishedAt = HlcTimestamp.MIN;
 
@@ -101,7 +108,12 @@ final class LocalCopies implements Snapshot {
     return holds;
   }
 
-  /** The newest versions can have a row under both or neither of its old and new entry or home. */
+  /**
+   * Chooses the moment of an eventual read; empty to read the newest versions. Only indexes and
+   * tables with a locality need a moment: the newest versions can show a row under both or neither
+   * of its old and new index entry or home. Even these get none if there is no recent moment that
+   * all copies can serve.
+   */
   private Optional<HlcTimestamp> chooseIfNeeded(Set<TableSpec> reads) {
     if (reads.stream()
             .noneMatch(table -> isIndex(table) || ObjectDefinition.rowHomesOf(table).isPresent())
@@ -117,13 +129,20 @@ final class LocalCopies implements Snapshot {
         .map(Moments.Span::safe);
   }
 
-  /** A region that is away can leave a transaction undecided in a partition of other nodes. */
+  /**
+   * Whether partitions that this node can't see may be far behind. A region that is away can leave
+   * a transaction undecided in a partition that only other nodes have.
+   */
   private boolean mayLagUnseen() {
     return replicas().anyMatch(Optional::isEmpty)
         && context.directory().regions().keySet().stream()
             .anyMatch(context.node().clockProber().regions()::isAway);
   }
 
+  /**
+   * Chooses the moment for other levels than eventual: the least safe time of the tables, but not
+   * before any table was loaded. If the level does not allow that age, it chooses the present.
+   */
   private Optional<HlcTimestamp> choose(Set<TableSpec> reads) {
     HlcTimestamp loaded =
         reads.stream()
@@ -138,7 +157,10 @@ final class LocalCopies implements Snapshot {
         .map(safe -> level.allows(moments.age(safe)) ? safe : context.node().clock().now());
   }
 
-  /** Later statements keep the moment, and may read other homes. */
+  /**
+   * The safe times of what a table's reads may need; none for an index that is behind. In a
+   * transaction of several statements all homes count, because later statements keep the moment.
+   */
   private Stream<HlcTimestamp> safeTimes(TableSpec table) {
     List<ScanRange> ranges = isSingleStatement ? rangesOf(table) : List.of(ScanRange.ALL);
     Moments.Span span = isIndex(table) ? span(table) : span(table, homes(table, ranges));
@@ -164,7 +186,10 @@ final class LocalCopies implements Snapshot {
     return !isRecent(span(table, context.homes(table, range)));
   }
 
-  /** Whether the rows of a table have the homes that reads of their parents find. */
+  /**
+   * Whether the table is read at the chosen moment, and that moment is late enough that rows with
+   * {@code home_of} are in their parents' homes; see {@link HomeTies}.
+   */
   @Override
   public boolean covers(TableSpec table) {
     return hasMomentFor(table) && isAfter(validatedAt) && !publishedAt.isAfter(readAt());
@@ -188,12 +213,18 @@ final class LocalCopies implements Snapshot {
                 && hasEntries(index));
   }
 
-  /** The leaders' clocks may have been ahead of the one that dated a definition. */
+  /**
+   * Whether the moment is certainly after a time in a definition. The leaders' clocks may have been
+   * ahead of the clock that gave that time.
+   */
   private boolean isAfter(HlcTimestamp defined) {
     return readAt().millis() - defined.millis() > context.node().clock().offsetMax().toMillis();
   }
 
-  /** A read waits for entries only from homes for whose rows it waits anyway. */
+  /**
+   * Whether the local copy of an index can serve the moment. It may still have to catch up only if
+   * the read waits for the rows of the same homes anyway.
+   */
   private boolean hasEntries(TableSpec index) {
     Moments.Span span = span(index);
     return homes(ownerOf(index)).containsAll(homes(index))
@@ -201,7 +232,10 @@ final class LocalCopies implements Snapshot {
         : span.canServe(readAt());
   }
 
-  /** Unlike a plain read, a fragment can't go on to the home. */
+  /**
+   * Whether a fragment can run on the local copy. Unlike a plain read, a fragment can't turn to the
+   * home if the copy can't serve it.
+   */
   boolean canCompute(TableSpec table) {
     return FormatFeature.WEAK_READS.isOn(context.node().formatLevel())
         && (moment().isPresent() || level.equals(ReadLevel.EVENTUAL))
@@ -215,7 +249,10 @@ final class LocalCopies implements Snapshot {
     return span.canServe(span.safe()) && age.compareTo(LAG_MAX) <= 0 && level.allows(age);
   }
 
-  /** An index must not outlast the history of its table, which may have been purged. */
+  /**
+   * The moments that this node's replicas can serve for the announced rows. An index is limited by
+   * its table, too, whose history may have been purged.
+   */
   private Moments.Span span(TableSpec table) {
     Set<Region> homes = homes(table);
     return isIndex(table)
@@ -241,7 +278,10 @@ final class LocalCopies implements Snapshot {
         .map(partition -> context.replicas().findReadable(partition.id()));
   }
 
-  /** An index with homes of its own names rows of all homes. */
+  /**
+   * The homes whose writes the announced reads of a table or index depend on. An index that is
+   * placed otherwise than its table can name rows of all homes.
+   */
   private Set<Region> homes(TableSpec table) {
     TableSpec owner = ownerOf(table);
     boolean sharesHomes =

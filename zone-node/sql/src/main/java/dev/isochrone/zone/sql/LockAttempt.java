@@ -22,6 +22,10 @@ import java.util.function.Supplier;
 /**
  * One request for a table or advisory lock. Its calls block. After a failure, the caller withdraws
  * the request.
+ *
+ * <p>The request begins as a <b>bid</b>, which takes the lock if the <b>keepers</b>, the nodes that
+ * vote on it, know of no conflict. If the bid fails, the request waits in the keepers' queue, and
+ * bids again when its way is free.
  */
 final class LockAttempt {
   /** How long a bid waits for the outcome of later ones. */
@@ -43,7 +47,9 @@ final class LockAttempt {
   private final Duration timeout;
   private final long startNanos;
   private Waiter waiter;
+  /** Whether the {@code blockers} hold the lock, instead of only being ahead in the queue. */
   private boolean areHolders;
+  /** The request's place in the queue; earlier times come first. */
   private HlcTimestamp since;
   private List<TransactionId> blockers = List.of();
 
@@ -81,7 +87,8 @@ final class LockAttempt {
       if (!areHolders
           && !since.equals(HlcTimestamp.MIN)
           && valueOf(waits.wouldCloseCycle(blockers, waiter.deadline()))) {
-        // The cycle is no deadlock if it ends when this request passes the queue.
+        // Only waiting requests are in the way. Going to the front of the queue may end the cycle,
+        // which then is no deadlock.
         since = HlcTimestamp.MIN;
         waits.end();
       } else {
@@ -113,7 +120,10 @@ final class LockAttempt {
     return round;
   }
 
-  /** A request that can't be decided must not hold up the statements of other regions. */
+  /**
+   * Takes the request back while no majority answers. A request that can't be decided must not hold
+   * up the statements of other regions.
+   */
   private void withdraw() {
     var _ = waiter.await(claims.keepOnly(Map.of(own, own.get().held())));
   }

@@ -40,7 +40,11 @@ record LockStorage(StoreContext context, StagedCommit commit, Transaction transa
     commit.storeLocks(transaction.id().write(new ByteWriter()).toBytes(), byTable);
   }
 
-  /** Call it for stored parents that the transaction removes. */
+  /**
+   * Call it when the transaction removes parents, whose locks are stored. If the commit closes the
+   * parents' table, it then also closes that of the children. All parents are of one table, so the
+   * first one stands for all.
+   */
   void protect(List<PlacedKey> parents, TableSpec children) {
     parents.stream().limit(1).forEach(parent -> commit.closeWith(parent.table(), children));
   }

@@ -16,7 +16,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** What the table locks of one owner need from the homes of their tables. Its calls block. */
+/**
+ * The part of one owner's table locks that involves the homes of the tables. Its calls block.
+ *
+ * <p>It registers this node with the homes before a first lock ({@code visit}), and names the nodes
+ * that vote on a strong lock ({@code address}). While a lock excludes writers, it also watches
+ * whether any write has passed it nevertheless ({@code watch}).
+ */
 final class LockedTables {
   private final StoreContext context;
   private final Map<OwnClaim, TableWatch> watches = new ConcurrentHashMap<>();
@@ -26,8 +32,8 @@ final class LockedTables {
   }
 
   /**
-   * Lets this node learn the strong locks of a table, and their future holders learn of this node.
-   * Returns false if the homes are silent.
+   * Registers this node with a home of a table. So this node learns the table's strong locks, and
+   * their future holders learn of this node. Returns false if the homes are silent.
    */
   boolean visit(LockName name, Waiter waiter) {
     Set<LockName> ready = context.locks().readyAt(context.directory().version());
@@ -43,8 +49,8 @@ final class LockedTables {
   }
 
   /**
-   * Names the keepers of a strong request. Any node may read a table that is not transactional
-   * without a visit.
+   * Tells a claim which nodes must vote on its strong request. For a table that is not
+   * transactional these are all nodes, because any node may read it without a visit.
    */
   void address(OwnClaim own, Waiter waiter) {
     Set<Region> homes = homesOf(own.get().name());
@@ -89,7 +95,7 @@ final class LockedTables {
     return watch.isWritten(originsOf(claim.name()), !claim.skipped().isEmpty(), waiter.deadline());
   }
 
-  /** Those that are not failed over. */
+  /** The homes of a table that are not failed over. */
   Set<Region> homesOf(LockName name) {
     Set<Region> all =
         find(name).<Set<Region>>map(table -> context.homes(table, ScanRange.ALL)).orElse(Set.of());

@@ -22,13 +22,15 @@ import java.util.Optional;
 public interface LostRecords {
 
   /**
-   * A record without its version.
+   * A conflict record without its lost version.
    *
    * @param transaction the commit time as 16 hexadecimal digits, and a hash of the commit
-   * @param origin the region that has lost it
+   * @param isChunk whether the row is a part of a large value
+   * @param origin the region that wrote the lost version
    * @param heir the region whose version has won; empty from a server of 0.4.0
-   * @param id empty if its key must not enter this region
-   * @param previous see {@code LostRecord.previous}
+   * @param id empty if the row's key must not enter this region
+   * @param previous the time of the lost version that this one had replaced; 0 if that version was
+   * not lost
    */
   record Entry(
       String transaction,

@@ -70,9 +70,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Groups conflict records into the transactions that wrote them, and replays or drops each
- * transaction whole. Settling single records would tear transactions, and bypass constraints. An
- * instance serves one request. Calls block, and throw {@code SqlException}.
+ * Lists, shows and settles the transactions that a failover has lost. An instance serves one
+ * request. Calls block, and throw {@code SqlException}.
+ *
+ * <p>A failover leaves a conflict record for each lost version, also for those of index entries and
+ * chunks. This class groups the records by the transaction that wrote them. To <b>settle</b> a
+ * group is to replay or drop it whole, because settling single records would tear transactions, and
+ * bypass constraints. A replay writes the users' rows in a new transaction, which derives the index
+ * entries anew, and then marks all records.
+ *
+ * <p>A record is <b>open</b> until it is settled. A table's <b>successor</b> is the table that has
+ * its rows today, for example after a rewrite.
  */
 public final class LostTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(LostTransactions.class);
@@ -108,7 +116,10 @@ public final class LostTransactions {
   /** Where a request has stopped reading. */
   private record Position(String call, String after, long directoryVersion) {}
 
-  /** Lets a request continue the last one's search, which has read all records. Thread-safe. */
+  /**
+   * Keeps the unread records of recent requests, so that the request for the next page need not
+   * search again, which reads all records. Thread-safe.
+   */
   public static final class Cursors {
     private final Cache<Position, PeekingIterator<Entry>> unread =
         CacheBuilder.newBuilder().maximumSize(2).expireAfterWrite(Duration.ofSeconds(10)).build();
@@ -187,7 +198,10 @@ public final class LostTransactions {
     return new LostTransaction.Page(List.of(describe(group)), rows);
   }
 
-  /** Only the rows that have changed need history. */
+  /**
+   * Asks the history what the lost versions had replaced. Only the rows that have changed since
+   * need that.
+   */
   private Map<Entry, LostRecords.Past> recallChanged(Map<Entry, RowReplay.Write> writes) {
     return records.recall(
         writes.entrySet().stream()
@@ -260,7 +274,10 @@ public final class LostTransactions {
     return new LostTransaction.Settled(found.isPresent() ? 1 : 0, new TreeMap<>(), "");
   }
 
-  /** Settles the next transactions. Those without rows, such as a sequence's, are dropped. */
+  /**
+   * Settles the open transactions after an id, for about two seconds. It skips and reports those
+   * that can't be settled. Transactions without users' rows, such as a sequence's, are dropped.
+   */
   public LostTransaction.Settled settleAll(String after, Settlement how, boolean isPartial) {
     PeekingIterator<Entry> entries = resume("settle", after);
     Iterator<Group> open = groups(entries).filter(it -> has(it.all(), State.RECORDED)).iterator();
@@ -378,7 +395,10 @@ public final class LostTransactions {
     return writes;
   }
 
-  /** An heir keeps no receipts below format level 5, so its failover can leave false records. */
+  /**
+   * Refuses to replay a transaction that the heir has completed. Below format level 5, an heir does
+   * not note such writes, so its failover can leave false records.
+   */
   private void checkNoneSurvived(Map<Entry, RowReplay.Write> writes) {
     if (recallChanged(writes).values().stream().anyMatch(LostRecords.Past::hasSurvived)) {
       throw refused(
@@ -484,7 +504,9 @@ public final class LostTransactions {
     return findPurge(group.time());
   }
 
-  /** A purged table takes its records along. */
+  /**
+   * A doubt if a table that the transaction may have written was purged, which removes its records.
+   */
   private Optional<String> findPurge(HlcTimestamp time) {
     TableHistory history =
         context
@@ -504,6 +526,9 @@ public final class LostTransactions {
         .map(table -> "the records of " + table.label() + " may have gone with a purged table");
   }
 
+  /**
+   * Whether a cut that kept all writes, and so may have torn transactions, ended after this time.
+   */
   private static boolean keepsParts(Cut cut, HlcTimestamp time) {
     return cut.at().equals(Optional.of(HlcTimestamp.MAX))
         && cut.endedAt().orElse(HlcTimestamp.MAX).isAfter(time);
@@ -550,6 +575,10 @@ public final class LostTransactions {
     }
   }
 
+  /**
+   * Whether a record is of a row that users write, and not of a chunk, a notification, an internal
+   * table such as an index, or a materialized view.
+   */
   private boolean isRow(Entry entry) {
     return !entry.isChunk()
         && !NotificationRows.isQueue(entry.table())

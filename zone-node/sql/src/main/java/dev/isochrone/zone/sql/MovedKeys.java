@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Carries the moves of single keys and values from a closed table to its replacement. The directory
- * has only their tokens, which depend on the id of the table. So the gateway finds the keys among
- * the rows, and computes the new tokens. Not thread-safe.
+ * Keeps the moved homes of single keys and values when a table is rewritten. Not thread-safe.
+ *
+ * <p>The directory knows a moved key only by a <b>token</b>, a hash that depends on the id of the
+ * table. The replacement has another id. So the gateway searches the rows for keys whose tokens are
+ * moved in the closed table, and computes their tokens in the replacement.
  */
 final class MovedKeys {
   private final StoreContext context;
@@ -37,7 +39,10 @@ final class MovedKeys {
     this.hidden = hidden;
   }
 
-  /** Returns whether the replacement then has all moves. */
+  /**
+   * Finds the moved keys, and gives their new tokens to the commit. Returns whether the replacement
+   * then has all moves. It gets none if its placement differs.
+   */
   boolean carry(Iterable<EncodedWrite> newRows, DirectoryChanges.Commit commit) {
     if (!hidden.placement().equals(old.placement())) {
       return movesOf(old).isEmpty();

@@ -34,6 +34,10 @@ import java.util.TreeMap;
 /**
  * A write of gRPC to a multi-master table that SQL defines. It gets the table's defaults and
  * checks, and then goes on as a plain write, with its session, conditions and contexts. Blocks.
+ *
+ * <p>With the policy {@code merge}, a concurrent deletion would leave only the fields that a patch
+ * has set. So a patch also repeats the row's other plain fields as <b>fallbacks</b>: values that
+ * show only if their field has no other value.
  */
 record MultiMasterRequest(
     StoreContext context,
@@ -74,6 +78,11 @@ record MultiMasterRequest(
     return outcome.orThrow();
   }
 
+  /**
+   * Turns a requested row into the write that is sent: a deletion stays as it is, a patch gets
+   * fallbacks, and a put gets defaults. A merge becomes a patch under the policy {@code merge}, and
+   * otherwise a put of the whole row on the condition that it is unchanged.
+   */
   private RowWrite translate(RowWrite row, boolean isMerge) throws RefusedException {
     Key key = row.key().in(table).orThrow();
     Chunks.requireRow(table, key);
@@ -117,7 +126,10 @@ record MultiMasterRequest(
     return complete(key, named).filter(field -> given.contains(field) || !table.isCounter(field));
   }
 
-  /** The plain columns that it does not set become fallbacks, which a new row shows. */
+  /**
+   * Builds a checked patch in stored fields. The plain columns that it does not set become
+   * fallbacks, so a new row shows them.
+   */
   private Patch toPatch(Key key, Document present, Document named, Patch given)
       throws RefusedException {
     Document row = present.with(named);
@@ -155,7 +167,8 @@ record MultiMasterRequest(
   }
 
   /**
-   * The checked row with its defaults. A row that merges names its nulls, or fallbacks would show.
+   * The checked row with its defaults. Under the policy {@code merge}, it has an explicit null for
+   * each empty column, because a fallback would show otherwise.
    */
   private Document complete(Key key, Document named) {
     SortedMap<String, Value> nulls = new TreeMap<>();
@@ -165,7 +178,7 @@ record MultiMasterRequest(
     return new Document(nulls).with(statement.complete(table, key, named));
   }
 
-  /** Without the counters, whose sums may not fit their columns. */
+  /** A row by its columns, without the counters, whose sums may not fit their columns. */
   private Document shown(ReadAnswer row) {
     return row.document()
         .map(stored -> view().show(stored.filter(field -> !table.isCounter(field))))

@@ -23,7 +23,8 @@ public record NodeBackends(NodeId node, NodeActivity activity, Coordinator coord
       return activity.find(pid.getAsInt()).map(session -> session.describe(node.name())).stream()
           .toList();
     }
-    // Only a transaction that is open before and after the look at the sessions surely has none.
+    // Only a transaction that is open both before and after the look at the sessions certainly
+    // belongs to no session.
     Map<TransactionId, Transaction> others =
         new HashMap<>(
             Maps.filterValues(

@@ -16,11 +16,15 @@ import dev.isochrone.zone.routing.ScannedHomes;
 import java.util.Collections;
 import java.util.Optional;
 
-/** The border around a region, by one version of the directory. Pure. */
+/**
+ * Tells the engine whether a row belongs to this region's residency domain, by one version of the
+ * directory. Pure.
+ */
 record NodeBorder(Directory directory, Region here) implements Border {
   @Override
   public Side sideOf(TableSpec planned, Key key) {
-    // A table that a transaction has given another rule or residency will lose its moved homes.
+    // A table that a transaction has given another rule or residency will lose its moved homes. It
+    // is then placed under an unused id, for which the directory has no moves.
     boolean keepsMoves =
         directory
             .table(planned.id())

@@ -50,9 +50,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A staged commit at its gateway. It checks grants and moves the rows, and
- * {@link DirectoryChanges.Commit} takes the steps. A decided commit can't be rolled back, so
- * whatever could refuse a patch is checked before the decision. Not thread-safe.
+ * A staged commit at its gateway. It checks grants and writes the rows, and {@link
+ * DirectoryChanges.Commit} takes the steps in the directory. Not thread-safe.
+ *
+ * <p>The engine first closes the tables that it relies on. {@code upload} then fills hidden tables:
+ * a new table, a <b>replacement</b> with all rows of a table, or a patch. {@code commit} lets the
+ * directory decide, and applies the patches to their tables. A decided commit can't be rolled back,
+ * so whatever could refuse a patch is checked before the decision.
+ *
+ * <p>A table that has never had rows can be <b>held</b> instead of closed: its partitions keep
+ * writers out until the next freeze. If the commit needs no other step, it is then a single change
+ * of the directory.
  */
 final class NodeCommit implements StagedCommit {
   /** The rows of one check of grants, and of its audit record, have about this size at most. */
@@ -65,8 +73,8 @@ final class NodeCommit implements StagedCommit {
   private static final int COPIES_ON_DISK = 4;
 
   /**
-   * A table stays open while its part has a lock holder. A replacement stores no locks, and has
-   * this one.
+   * The lock holder of a replacement that is uploaded ahead. A table stays open while its hidden
+   * table names a lock holder, and a replacement stores no locks, so it names this dummy.
    */
   private static final Bytes NO_TRANSACTION = Bytes.wrap(new byte[1]);
 
@@ -87,7 +95,8 @@ final class NodeCommit implements StagedCommit {
   private final Map<Integer, TableSpec> filled = new HashMap<>();
 
   /**
-   * The tables that are empty for as long as the directory has the home version {@link #heldAt}.
+   * The held tables. They stay empty for as long as the directory has the home version {@link
+   * #heldAt}.
    */
   private final List<TableSpec> held = new ArrayList<>();
 
@@ -123,7 +132,11 @@ final class NodeCommit implements StagedCommit {
     return steps;
   }
 
-  /** The id of a load names no connection, so only this commit can tell its own. */
+  /**
+   * Those of these tables that other commits have closed. {@link TableWaits} recognizes a
+   * connection's commits by their ids, but the id of a load names no connection, so this commit
+   * leaves out its own tables itself.
+   */
   private List<TableSpec> obstaclesAmong(List<TableSpec> tables) {
     String own = steps == null ? "" : steps.id();
     List<TableSpec> obstacles =
@@ -174,7 +187,10 @@ final class NodeCommit implements StagedCommit {
     open.storeLocks(holder, locks, () -> new CommitWriter(context, steps().id(), waiter));
   }
 
-  /** Such a patch keeps DDL waiting, and pauses its table, so it needs the grant of a closing. */
+  /**
+   * Creates patches that store locks, and leave their tables open. Such a patch still keeps DDL
+   * waiting, and pauses its table at the seal, so it needs the same grant as closing the table.
+   */
   private List<TableSpec> createOpenPatches(List<DirectoryChanges.Hidden> patches) {
     List<TableSpec> tables = Lists.transform(patches, DirectoryChanges.Hidden::table);
     tables.forEach(grants::close);
@@ -203,7 +219,10 @@ final class NodeCommit implements StagedCommit {
     return homeVersion.isPresent();
   }
 
-  /** Any step of a commit raises the home version, which ends its holds. */
+  /**
+   * Closes the held tables, and checks that they are still empty. That is needed if the commit
+   * takes any step, because each step raises the home version, which ends the holds.
+   */
   private void closeHeld() {
     close(held);
     for (TableSpec table : held) {
@@ -214,7 +233,7 @@ final class NodeCommit implements StagedCommit {
     held.clear();
   }
 
-  /** The homes are those that the table will have after the commit. */
+  /** Refuses if a home that the table will have after the commit is away or behind. */
   private void requireHomesPresent(TableSpec edited) {
     List<Region> homes =
         TableHomes.of(context.directory(), edited).stream().map(Home::region).toList();
@@ -382,7 +401,7 @@ final class NodeCommit implements StagedCommit {
     }
   }
 
-  /** Returns the tables that lose moves. */
+  /** Carries the moved homes over to the replacements, and returns the tables that lose some. */
   private List<TableSpec> carryMoves(List<Upload> uploads, List<TableSpec> hidden) {
     List<TableSpec> unmoved = new ArrayList<>();
     for (int i = 0; i < uploads.size(); i++) {
@@ -414,7 +433,10 @@ final class NodeCommit implements StagedCommit {
     };
   }
 
-  /** With residency by home, no node can tell that a table is empty. */
+  /**
+   * Whether a replacement only fills an empty table, and keeps its definition. That needs no right
+   * to change tables. With residency by home, no node can tell that a table is empty.
+   */
   private boolean onlyAddsRows(TableSpec table, TableSpec successor) {
     return successor.with(table.load()).equals(table)
         && !table.placement().isResidentByHome()
@@ -422,7 +444,9 @@ final class NodeCommit implements StagedCommit {
         && !context.scanClosed(table, waiter).hasNext();
   }
 
-  /** Passes on the writes that the caller may make to a table, and returns their size. */
+  /**
+   * Checks the caller's grants for the writes, passes them on in batches, and returns their size.
+   */
   @CanIgnoreReturnValue
   private long send(
       TableSpec table, Iterable<EncodedWrite> all, Consumer<Iterator<EncodedWrite>> sink) {
@@ -493,7 +517,7 @@ final class NodeCommit implements StagedCommit {
     }
   }
 
-  /** The same, but an outdated basis is an error. */
+  /** Like {@code commit}, but throws if the tables have changed since the change was planned. */
   void publish(TableChange change) {
     List<Need> needs = ImmutableList.copyOf(Iterables.concat(schema.needsOf(change), replacements));
     List<TableSpec> tables =
@@ -526,7 +550,10 @@ final class NodeCommit implements StagedCommit {
     return true;
   }
 
-  /** Only the first attempt relies on the gateway's files, which may have made it fail. */
+  /**
+   * Writes the patches into their tables. The first attempt reads them from the gateway's files.
+   * Later attempts read the hidden tables, because those files may have caused the failure.
+   */
   private void applyPatches() {
     Waiter toEnd = waiter.uncancellable();
     boolean isFirst = !hasBegunToApply;

@@ -35,15 +35,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row locks of a transaction of SQL, and the commit that keeps them between its attempts. Its
- * calls block. Not thread-safe.
+ * The row locks of a transaction of SQL, and what depends on them: savepoints, undoing a failed
+ * attempt of a statement, and a commit that keeps the locks between its attempts. Its calls block.
+ * Not thread-safe.
+ *
+ * <p>A transaction that removes a parent of a foreign key must find all its children. This class
+ * remembers each such <b>search</b>, because the commit may learn that a child was added since. A
+ * <b>repair</b> is what the commit does between two attempts to remove such a conflict; see {@code
+ * commit}.
+ *
+ * <p>A <b>mark</b> is a position in the sequence of the transaction's locks, back to which locks
+ * can be freed.
  */
 final class NodeLocks {
   private static final int REPAIRS_MAX = 20;
 
   private static final Duration MEMORY_PAUSE = Duration.ofMillis(250);
 
-  /** Waiting for the writers of a parent can deadlock, so only later repairs do it. */
+  /**
+   * So many repairs skip locked parents. Waiting for the writers of a parent can deadlock, so only
+   * later repairs wait.
+   */
   private static final int IMPATIENT_REPAIRS = 2;
 
   private record Search(
@@ -58,7 +70,7 @@ final class NodeLocks {
   /** The searches for children that the commit may have to repeat. A rollback removes the last. */
   private final List<Search> searches = new ArrayList<>();
 
-  /** Without that of {@link #undo}. */
+  /** The number of open savepoints, without that of {@link #undo}. */
   private int savepointCount;
 
   /** Null unless the running statement can be repeated, and has something to undo. */
@@ -81,12 +93,15 @@ final class NodeLocks {
     this.timeout = timeout;
   }
 
-  /** The locks of a statement that begins now, and of its earlier attempts, come after this. */
+  /**
+   * The mark after which come the locks of a statement that begins now, and of its earlier
+   * attempts.
+   */
   int statementMark() {
     return undo == null ? locking.mark() : undo.lockMark();
   }
 
-  /** Does nothing if they have begun. */
+  /** Makes the running statement undoable from here on, unless it already is. */
   void beginAttempts() {
     if (undo == null) {
       undo = new StatementUndo(transaction, waiter);
@@ -122,8 +137,9 @@ final class NodeLocks {
   }
 
   /**
-   * A lock in memory may have been lost, and its row changed. So the rows are validated once more,
-   * when no other commit can pass their stored locks.
+   * Moves the locks from memory into the staged commit. A lock in memory may have been lost, and
+   * its row changed. So the rows are validated once more, when no other commit can pass their
+   * stored locks.
    */
   private void store(LockStorage target) {
     target.storeAll();
@@ -134,7 +150,10 @@ final class NodeLocks {
     }
   }
 
-  /** No further attempt of the statement would make an earlier read valid again. */
+  /**
+   * Ends the transaction after a conflict, because no further attempt of the statement would make
+   * an earlier read valid again.
+   */
   private <T> Outcome<T> endAfterConflict(Outcome<T> outcome) {
     if (outcome instanceof Outcome.Refused<?> refused
         && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
@@ -214,7 +233,9 @@ final class NodeLocks {
     return view;
   }
 
-  /** A rollback tells the listener the mark after which it frees the locks. */
+  /**
+   * Sets a savepoint. A rollback to it tells the listener the mark after which it frees the locks.
+   */
   Savepoint savepoint(IntConsumer onRollBack) {
     int depth = savepointCount;
     String name = "level " + depth;
@@ -289,7 +310,10 @@ final class NodeLocks {
     return awaitCommit(deadline -> transaction.commit(concern, deadline));
   }
 
-  /** An attempt may take effect, so a cancellation or timeout only prevents the next one. */
+  /**
+   * Makes one attempt to commit. A running attempt may take effect, so a cancellation or timeout
+   * waits for its outcome, and only prevents the next attempt.
+   */
   private Outcome<Transaction.Committed> awaitCommit(Waiter.Attempt<Transaction.Committed> commit) {
     var outcome = waiter.start(commit, waiter.deadline(transaction.commitRows()));
     try {
@@ -320,6 +344,10 @@ final class NodeLocks {
     return Refusals.is(Refusals.CHANGED, refusal) || Refusals.is(Refusals.CHECKED, refusal);
   }
 
+  /**
+   * Reads the parents that the commit depends on again, and locks them against updates. Those that
+   * it skips because they are locked still get KEY_SHARE.
+   */
   private void shareParents(boolean waits) {
     try {
       var unused =
@@ -331,6 +359,7 @@ final class NodeLocks {
     }
   }
 
+  /** Repeats all searches, and returns whether a removed parent has children now. */
   private boolean findsOrphans() {
     locking.forgetSearches();
     for (Search search : searches) {
@@ -342,7 +371,10 @@ final class NodeLocks {
     return false;
   }
 
-  /** After a conflict, the next snapshot is pinned in more regions. */
+  /**
+   * Repeats one search, and tries again after a conflict. The next snapshot is then pinned in more
+   * regions.
+   */
   private boolean findsOrphans(Search search) {
     for (int attempt = 1; ; attempt++) {
       Transaction.View view = locking.searchChildren(search.parents(), search.children());
@@ -357,8 +389,8 @@ final class NodeLocks {
   }
 
   /**
-   * Runs a statement, and repeats it while the node lacks the memory. That counts as a wait for the
-   * largest transaction, so it shows as one, and a deadlock is found.
+   * Runs a statement, and repeats it while the node lacks the memory for it. That is registered as
+   * a wait for the largest other transaction, so it shows as a wait, and a deadlock is found.
    */
   <T> Outcome<T> run(Waiter.Attempt<T> statement) {
     Outcome<T> outcome = await(waiter.start(statement, waiter.deadline()));
@@ -386,8 +418,9 @@ final class NodeLocks {
   }
 
   /**
-   * Waits for a statement. One that is cancelled still runs, and no other may follow it. So the
-   * transaction continues at a savepoint only if the statement ends soon.
+   * Waits for a statement. If the wait is cancelled, the statement still runs, and no other may
+   * follow it. So the transaction is rolled back, unless it has a savepoint and the statement ends
+   * soon.
    */
   <T> Outcome<T> await(CompletableFuture<Outcome<T>> statement) {
     try {

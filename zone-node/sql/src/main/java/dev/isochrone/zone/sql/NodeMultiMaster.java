@@ -154,6 +154,7 @@ record NodeMultiMaster(
         .send(phases);
   }
 
+  /** The batch without the updates of rows that have been deleted meanwhile. */
   private Batch withoutDeleted(Batch batch) {
     List<Key> keys =
         batch.rows().stream().map(row -> SqlErrors.valueOf(row.key().in(batch.table()))).toList();

@@ -34,12 +34,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes a caller's notifications as rows of a queue, so that they commit with the caller's
- * transaction. Calls block.
+ * Writes a caller's notifications ({@code NOTIFY}) as rows of a <b>queue</b>, so that they commit
+ * with the caller's transaction. A queue is a table, and each residency domain has its own. {@link
+ * NotificationFeeds} reads the rows, and delivers them. Calls block.
+ *
+ * <p>A row's key is its home, the node's name, the time of sending, the number of the part, and the
+ * count of parts.
  */
 record NodeNotifications(
     NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter) {
-  /** Even with the largest payloads, a row fits a document. */
+  /** The most notifications in one row. Even with the largest payloads, they fit a document. */
   private static final int PER_ROW_MAX = 64;
 
   private static final int CREATIONS_MAX = 10;
@@ -50,7 +54,10 @@ record NodeNotifications(
     return stores.listeners();
   }
 
-  /** Returns the queue. Its rows get this home if they may. */
+  /**
+   * Writes notifications in a transaction, and returns their queue. The rows get the wanted home if
+   * the queue may be there, and otherwise this region.
+   */
   TableSpec write(
       NodeTransaction transaction,
       Optional<Region> wantedHome,

@@ -34,11 +34,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A statement of a {@link NodeTransaction}. It chooses the view of each read. Not thread-safe. */
+/**
+ * A statement of a {@link NodeTransaction}. It chooses the <b>view</b> of each read: the snapshot
+ * and the own writes that the read sees. Not thread-safe.
+ *
+ * <p>The view depends on the read's {@code Guard}, which says what protects the read against other
+ * writers. Reads without a guard use the statement's snapshot, if possible directly from this
+ * node's replicas. Guarded reads may need a newer one.
+ *
+ * <p>At READ COMMITTED, a statement that meets a conflict is undone, and runs again. Each run is an
+ * <b>attempt</b>.
+ */
 final class NodeStatement implements StoreStatement {
   /** What the attempts of a statement share, also with the statements within it. */
   private static final class Attempts {
-    /** Whether one has given up its snapshot because history was being copied. */
+    /** Whether an attempt has given up its snapshot because history was being copied. */
     boolean hasMetCopying;
   }
 
@@ -46,7 +56,8 @@ final class NodeStatement implements StoreStatement {
   private final Snapshot atLeaders = new LeaderSnapshot();
 
   /**
-   * Its snapshot. With READ COMMITTED, it has no view until a read needs the node's transaction.
+   * The statement's snapshot. With READ COMMITTED, it has no view until a read needs the node's
+   * transaction.
    */
   private DirectSnapshot direct;
 
@@ -56,10 +67,12 @@ final class NodeStatement implements StoreStatement {
   /** Reads without a guard don't see the writes after this mark, which is open. */
   private Optional<WriteMark> hidden = Optional.empty();
 
-  /** The locks before it are those of earlier statements, so this one can't give them back. */
+  /**
+   * The locks before this mark are those of earlier statements, so this one can't give them back.
+   */
   private int lockMark;
 
-  /** The earliest time at which it has seen a row that it skipped. */
+  /** The earliest time at which the statement has seen a row that it skipped for its lock. */
   private HlcTimestamp skippedAt = HlcTimestamp.MAX;
 
   private boolean readsKeysOnly;
@@ -180,7 +193,10 @@ final class NodeStatement implements StoreStatement {
     return guard == Guard.PRESENCE ? transaction().newView() : view();
   }
 
-  /** An index lacks entries at moments before it was built. */
+  /**
+   * Whether the table is an index that was created or changed since the transaction began. It lacks
+   * entries at moments before it was built, so a read of it needs a newer snapshot.
+   */
   private boolean isNewIndex(TableSpec table) {
     return table.attributes().links().kind() == Links.Kind.INDEX
         && owner
@@ -192,8 +208,12 @@ final class NodeStatement implements StoreStatement {
   }
 
   /**
-   * Outwaits the copying of history after a split, unless a new snapshot would do. A statement
-   * takes its first new snapshot at once, and later ones after a wait.
+   * Runs a read, and waits while its table is sealed or a partition still copies history after a
+   * split.
+   *
+   * <p>A statement that can run again needs no history if it takes a new snapshot, so it fails with
+   * {@code SNAPSHOT_TOO_OLD} instead. The first time it does that at once, and later only after a
+   * wait.
    */
   <T> Outcome<T> awaitRead(TableSpec table, Transaction.View in, Waiter.Attempt<T> read) {
     boolean isImpatient = attempts != null && !attempts.hasMetCopying;
@@ -349,7 +369,10 @@ final class NodeStatement implements StoreStatement {
       return !(owner.options().isValidated() && owner.hasNewTies());
     }
 
-    /** A writer takes the index and moves its snapshot, since its commit validates it anyway. */
+    /**
+     * Only a validated transaction without writes avoids a new index. A writer uses the index and
+     * moves its snapshot, since its commit validates the snapshot anyway.
+     */
     @Override
     public boolean isBeforeIndex(TableSpec entries) {
       return owner.options().isValidated()

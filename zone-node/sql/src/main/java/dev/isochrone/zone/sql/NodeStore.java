@@ -64,7 +64,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The cluster for one caller. Not thread-safe. */
+/**
+ * The engine's {@link Store} for one caller, usually a connection of SQL. It answers questions
+ * about tables and homes from the node's directory, and creates the caller's transactions ({@link
+ * NodeTransaction}) and staged commits ({@link NodeCommit}). Not thread-safe.
+ */
 final class NodeStore implements Store {
   private static final Duration FEED_PAUSE = Duration.ofMillis(20);
 
@@ -78,7 +82,9 @@ final class NodeStore implements Store {
   private final NodeAccess access;
   private final ConnectionTransactions transactions;
 
-  /** The writes of this caller. */
+  /**
+   * The session token that covers this caller's writes, so that its reads of copies include them.
+   */
   private final AtomicReference<SessionToken> seen;
 
   private final AtomicLong usedNanos;
@@ -257,8 +263,9 @@ final class NodeStore implements Store {
   }
 
   /**
-   * Reports a doubt only once the write can no longer begin its commit, and so can't overtake the
-   * session's next one.
+   * Waits for a write that was forwarded to another region. If its outcome is unknown, this throws
+   * only once the write can no longer begin its commit. So the write can't overtake the session's
+   * next one.
    */
   private <T> Outcome<T> awaitWrite(
       Region home, CompletableFuture<Outcome<T>> call, Waiter waiter) {
@@ -422,6 +429,7 @@ final class NodeStore implements Store {
   @Override
   public Setbacks setbacks() {
     HomeVersions versions = context.directory().overrides().versions();
+    // Each restore of the directory has skipped a block of home versions.
     Stream<Integer> restores =
         IntStream.rangeClosed(1, versions.current() / HomeVersions.SKIPPED_BY_RESTORE)
             .mapToObj(count -> count * HomeVersions.SKIPPED_BY_RESTORE);

@@ -127,7 +127,10 @@ public final class NodeStores {
     return last.directoryVersion() == context.directory().version() ? last.tables() : update();
   }
 
-  /** Plans stay valid while other parts of the directory change. */
+  /**
+   * Reads the tables from the newest directory. If neither they nor the domains have changed, it
+   * keeps the same object, so plans stay valid while other parts of the directory change.
+   */
   private synchronized StoredTables update() {
     Directory directory = context.directory();
     List<TableSpec> all = directory.sqlTables().inUseById().values();

@@ -48,7 +48,7 @@ import java.util.function.Function;
  * and its subclasses reach the rows.
  */
 abstract sealed class NodeTable implements StoreTable permits TransactionalTable, PlainTable {
-  /** Each page routes and admits all ranges that are left. */
+  /** A longer list is divided, because each page routes and checks all ranges that are left. */
   private static final int RANGES_PER_SCAN_MAX = 1_024;
 
   /** A guess, which only sets the size of pages. */
@@ -126,7 +126,10 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     return readInOrder(owner.context.possible(table, ranges), order, guard);
   }
 
-  /** Reads many ranges in each call. */
+  /**
+   * Scans several ranges with as few calls as possible: by a fragment at the partitions, or else by
+   * an ordered scan, or else one range after the other.
+   */
   private Iterator<Row> scanMany(List<ScanRange> ranges, Guard guard) {
     if (ranges.size() > RANGES_PER_SCAN_MAX) {
       return Iterators.concat(
@@ -166,13 +169,15 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
             }));
   }
 
+  /** Scans ranges by a fragment that returns all rows. */
   private Iterator<Row> scanAtOnce(List<ScanRange> ranges, Guard guard) {
     var all = new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE);
     Iterator<Row> rows =
         Iterators.transform(
             Outputs.read(compute(all, guard), 2),
             row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
-    // A range that spans partition keys only selects regions, and an heir has the rows of others.
+    // For a range that spans partition keys, the fragment only selects regions. An heir also has
+    // the rows of other regions, so the rows are filtered here.
     return ranges.contains(ScanRange.ALL) || ranges.stream().allMatch(this::isInPartitionKey)
         ? rows
         : Iterators.filter(rows, row -> ranges.stream().anyMatch(each -> each.contains(row.key())));

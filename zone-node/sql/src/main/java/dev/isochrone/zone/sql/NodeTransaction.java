@@ -41,12 +41,19 @@ import org.jspecify.annotations.Nullable;
  * The store's side of a transaction of SQL. It begins a {@link Transaction} of the node on first
  * use, and gives each table the object that knows how to reach its rows. Not thread-safe.
  *
+ * <p>A <b>strong</b> transaction reads the present at the leaders. A <b>weak</b> one has a lower
+ * read level, and only reads. A <b>plain request</b> is a get, scan or write outside any
+ * transaction of the node.
+ *
  * <pre>
  *   transaction  table              object              reaches the rows by
  *   weak         any                LocalCopy           plain requests and fragments, on copies
  *   strong       not transactional  PlainTable          plain requests, at the table's level
  *   strong       transactional      TransactionalTable  the transaction of the node
  * </pre>
+ *
+ * <p>The node's transaction is <b>held</b> once it has something that must last until the commit,
+ * such as a lock or a write. Until then, another one can replace it if it ends.
  */
 final class NodeTransaction implements StoreTransaction {
   /**
@@ -64,7 +71,10 @@ final class NodeTransaction implements StoreTransaction {
   final PlainRows plain;
   final LocalCopies copies;
 
-  /** Fixed at the begin, so that no statement sees it change. */
+  /**
+   * Whether the format level allows the modes of row locks. Fixed at the begin, so that no
+   * statement sees it change.
+   */
   final boolean hasLockModes;
 
   private final ConnectionTransactions transactions;
@@ -179,7 +189,11 @@ final class NodeTransaction implements StoreTransaction {
     return hasLockModes && options.isReadCommitted() && !isJoined;
   }
 
-  /** Whether a get of one row can do without a snapshot. A search may go on after that get. */
+  /**
+   * Notes a get, and returns whether it can do without a snapshot: it is of one row, and is the
+   * transaction's first and only announced read. A search may go on after that get, so later gets
+   * return false.
+   */
   boolean takeOnlyGet(int keyCount) {
     boolean isOnly =
         options.isOneRead() && keyCount == 1 && begun == null && !hasGot && !statement.hasRead();
@@ -187,7 +201,10 @@ final class NodeTransaction implements StoreTransaction {
     return isOnly;
   }
 
-  /** Whether children have come to follow other parents since the begin; see {@link HomeTies}. */
+  /**
+   * Whether a foreign key for {@code home_of} has become valid since the begin; see {@link
+   * HomeTies}.
+   */
   boolean hasNewTies() {
     Directory now = context.directory();
     return begun != null && begun.atBegin().version() != now.version() && hasNewTies.apply(now);
@@ -311,7 +328,10 @@ final class NodeTransaction implements StoreTransaction {
     begun().locks().storeIn(new LockStorage(context, commit, begun().transaction()));
   }
 
-  /** The engine asks often while it writes private rows, which shows that it is not idle. */
+  /**
+   * The engine calls this often while it writes the rows of a staged commit, so the call also notes
+   * that the connection is not idle.
+   */
   @Override
   public Size size() {
     waiter.onUse();
@@ -352,7 +372,10 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
-  /** Protects the reads of a transaction whose writes take another way than its commit. */
+  /**
+   * Waits until the standbys have what the transaction has read, so that no failover takes it back.
+   * That is needed if its writes don't pass the commit of the node's transaction.
+   */
   private void awaitStandbys() {
     if (begun != null || statement.hasRead()) {
       var _ = valueOf(begun().transaction().staging().awaitStandbys(waiter.deadline()));

@@ -26,11 +26,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Reads the feed of each queue of notifications while this node has listeners. Thread-safe; never
- * blocks.
+ * Delivers notifications to this node's listeners. {@code NOTIFY} writes them as rows of a
+ * <b>queue</b>, a table for each residency domain; see {@link NodeNotifications}. While the node
+ * has listeners, this class reads the feed of each queue. Thread-safe; never blocks.
  */
 public final class NotificationFeeds implements AutoCloseable {
-  /** A feed that began again at once could repeat what the last one has delivered. */
+  /**
+   * How long a feed goes on after the last listener has left. A feed that began again at once could
+   * repeat what the last one has delivered.
+   */
   private static final Duration LINGER = Duration.ofSeconds(10);
 
   // Positions in the key of a row.
@@ -146,7 +150,10 @@ public final class NotificationFeeds implements AutoCloseable {
       }
     }
 
-    /** A feed returns the rows of one commit in any order, and in several pages. */
+    /**
+     * Collects the parts of a commit's notifications, and delivers them once all are there. A feed
+     * returns the rows of one commit in any order, and in several pages.
+     */
     private void onRow(RowChange change) {
       Key batch = change.key().prefix(PART);
       SortedMap<Long, Document> parts = incomplete.computeIfAbsent(batch, any -> new TreeMap<>());

@@ -29,8 +29,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The patches of a staged commit that store row locks, and so leave their tables open. Closing a
- * table drops such a patch, so every closing passes this class. Not thread-safe.
+ * Manages the patches in which a staged commit stores the row locks of a large transaction. Not
+ * thread-safe.
+ *
+ * <p>The table of such a patch stays open: other transactions may write the rows that are not
+ * locked. Closing the table drops the patch, so the commit closes all tables through this class.
  */
 final class OpenPatches {
   private final StoreContext context;
@@ -47,10 +50,13 @@ final class OpenPatches {
   /** See {@link StagedCommit#closeWith}. */
   private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
 
-  /** Stays positive after a failed fence. Writers may then have passed the stored locks. */
+  /**
+   * Counts the fences that have begun and not ended. It stays positive after a failed fence,
+   * because writers may then have passed the stored locks.
+   */
   private int unfinishedFences;
 
-  /** Empty until the commit stores locks. */
+  /** The encoded id of the transaction; empty until the commit stores locks. */
   private Bytes holder = Bytes.EMPTY;
 
   OpenPatches(
@@ -73,7 +79,8 @@ final class OpenPatches {
   }
 
   /**
-   * Closes tables with the children that depend on their locks, and returns the time of the fence.
+   * Closes tables, and returns the time of the fence. It also closes the tables of their children
+   * that were registered by {@code closeWith}.
    */
   @CanIgnoreReturnValue
   HlcTimestamp close(List<TableSpec> wanted) {
@@ -119,6 +126,7 @@ final class OpenPatches {
           Refusals.conflict("a failed statement has left the transaction's locks in doubt"));
     }
     add(locks.keySet());
+    // A row whose key leaves no room for a lock's key can't be locked this way.
     List<TableSpec> unfit =
         Maps.filterValues(locks, keys -> keys.contains(Optional.empty())).keySet().stream()
             .filter(table -> patches.containsKey(table.id()))

@@ -40,7 +40,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The table and advisory locks of one connection, or of one transaction of gRPC. */
+/**
+ * The table and advisory locks of one <b>owner</b>: a connection, or a transaction of gRPC.
+ *
+ * <b>Weak</b> modes, which ordinary statements take, don't conflict with each other. They are only
+ * noted at this node, unless a strong lock is in the way. Every other request needs a <b>claim</b>,
+ * on which other nodes vote ({@link LockAttempt}). A claim is a lease, so it can be lost if this
+ * node is cut off. The session then ends.
+ */
 final class OwnerLocks implements StoreLocks {
   private static final Refusal LOST =
       Refusal.of(
@@ -64,7 +71,8 @@ final class OwnerLocks implements StoreLocks {
   private final Map<LockName, OwnClaim> byName = new ConcurrentHashMap<>();
 
   /**
-   * Locks of writers whose visits have failed, so that a strong request would not look for them.
+   * The locks for writing that were taken although {@code LockedTables.visit} had failed. The homes
+   * don't know of this node, so a strong request would not look for these locks.
    */
   private final Set<NamedLock> unannounced = ConcurrentHashMap.newKeySet();
 
@@ -91,8 +99,9 @@ final class OwnerLocks implements StoreLocks {
   }
 
   /**
-   * Its id has a random time long ago. So the youngest id of a deadlock is never this one, but that
-   * of a transaction, which can give up.
+   * The locks of a connection. Their owner's id has a random time long ago. The youngest member of
+   * a deadlock gives up, so that is always a transaction, which can do so, and never the
+   * connection.
    */
   static OwnerLocks ofConnection(
       StoreContext context, ConnectionTransactions transactions, Waiter waiter) {
@@ -132,6 +141,7 @@ final class OwnerLocks implements StoreLocks {
     };
   }
 
+  /** Acquires a lock on a thread of a shared pool, of which only a limited number may wait. */
   private boolean acquireInPool(NamedLock lock, Patience patience, Runnable checkCancelled) {
     if (acquire(lock, new Patience(/* waits= */ false, patience.timeout()), checkCancelled)) {
       return true;
@@ -182,6 +192,7 @@ final class OwnerLocks implements StoreLocks {
     return weak.tryTake(lock) || claim(lock, patience, cancellable);
   }
 
+  /** Requests a lock through the owner's claim, and withdraws the request unless it is granted. */
   private boolean claim(NamedLock lock, Patience patience, Waiter cancellable) {
     OwnClaim own = byName.computeIfAbsent(lock.name(), name -> claims.create(id, name));
     weak.moveTo(own);
@@ -296,7 +307,10 @@ final class OwnerLocks implements StoreLocks {
     kept.keySet().forEach(tables::onReleased);
   }
 
-  /** Lets a commit fail if a lock is unannounced, or is lost before its rows are prepared. */
+  /**
+   * Makes a transaction's commit fail if the owner has an {@code unannounced} lock, or loses a
+   * strong lock before the rows are prepared.
+   */
   void guard(Transaction transaction) {
     if (!unannounced.isEmpty()) {
       transaction.locking().requireLease(() -> Optional.of(Refusals.SKIPPED));
@@ -366,7 +380,10 @@ final class OwnerLocks implements StoreLocks {
     context.locks().remove(id);
   }
 
-  /** The blockers are in the state of the transaction that waits. Thread-safe. */
+  /**
+   * The held and awaited locks. It has no blockers, because these are in the state of the
+   * transaction that waits. Thread-safe.
+   */
   LockState state() {
     List<LockState.Lock> locks = new ArrayList<>();
     weak.list()

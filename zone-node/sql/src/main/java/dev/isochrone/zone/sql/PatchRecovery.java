@@ -21,8 +21,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Finishes the decided commits whose gateways are silent. Each node that may hold a commit's rows
- * offers to take it over, and the controllers accept one. Thread-safe; never blocks.
+ * Finishes the staged commits that are decided, but whose gateways have fallen silent. Their
+ * patches are complete in hidden tables, so another node can apply them. Each node that may hold a
+ * commit's rows offers to take it over, and the controllers accept one. Thread-safe; never blocks.
  */
 public final class PatchRecovery implements AutoCloseable {
   private static final int THREADS_MAX = 4;
@@ -97,6 +98,7 @@ public final class PatchRecovery implements AutoCloseable {
     Stalls stalls = context.node().stalls();
     Waiter waiter = new Waiter(context.node().ticker(), this::checkOpen);
     try {
+      // A sealed table has its patch already, so any node can finish it.
       if (patches.stream().allMatch(patch -> patch.target().isSealed() || canRead(patch, waiter))) {
         changes.takeOver(id, waiter, () -> apply(id, patches, waiter));
       }
@@ -111,8 +113,9 @@ public final class PatchRecovery implements AutoCloseable {
   }
 
   /**
-   * All rows of a patch are in the domain of its gateway. If that region was removed, any of the
-   * rows tells the domain.
+   * Whether this node may read a patch. All rows of a patch are in the residency domain of its
+   * gateway. If the gateway's region was removed, finding any of the rows from here shows that the
+   * domain is this one.
    */
   private boolean canRead(PatchTable patch, Waiter waiter) {
     Directory directory = context.directory();

@@ -27,15 +27,16 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The hidden table with the changes that a staged commit makes to another table. Its rows have one
- * of four forms. The last three have a single field, whose name no column can have.
+ * A patch: the hidden table with the changes that a staged commit makes to another table, its
+ * target. The rows of the hidden table have one of four forms. The last three have a single field,
+ * whose name no column can have.
  *
  * <pre>
  *   a put        is stored as it is
  *   a deletion   has null in that field
- *   a pack       has writes of one home there, each as "bytes tuple, bytes document". Its key is
- *                that of the first write
- *   a lock       has true there, and changes nothing: see {@code StoredLocks}
+ *   a pack       has several writes of one home in that field, each as "bytes tuple, bytes
+ *                document". Its key is that of the first write
+ *   a lock       has true in that field, and changes nothing: see {@code StoredLocks}
  * </pre>
  */
 record PatchTable(TableSpec hidden, TableSpec target) {
@@ -55,9 +56,10 @@ record PatchTable(TableSpec hidden, TableSpec target) {
   }
 
   /**
-   * The rows that stand for some writes, which it keeps in memory.
+   * Turns writes into rows of the hidden table. It keeps all of them in memory.
    *
-   * @param homeOf empty for a write that needs a row of its own
+   * @param homeOf the home by which a write is packed; empty for a write that needs a row of its
+   * own
    */
   static Iterator<EncodedWrite> encode(
       Iterator<EncodedWrite> writes, Function<EncodedWrite, Optional<Home>> homeOf) {

@@ -68,9 +68,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one transaction of SQL does with plain requests: it reads copies, and uses tables that are
- * not transactional. Those have no locks, so their write has the versions that were read as its
- * condition. Not thread-safe.
+ * What one transaction of SQL does with <b>plain requests</b>: the gets, scans and writes that
+ * clients of gRPC send outside transactions. It uses them to read copies, for a single strong get,
+ * and for tables that are not transactional. Not thread-safe.
+ *
+ * <p>Those tables have no locks. So their rows are collected for a single write at the commit,
+ * whose conditions are the versions that were read.
  */
 final class PlainRows {
   /** The gets that are under way at once. */
@@ -186,7 +189,10 @@ final class PlainRows {
         .flatMap(ReadAnswer::document);
   }
 
-  /** Reads the newest versions of rows, or the statement's own. */
+  /**
+   * Reads rows that the statement is about to write: their newest versions, or its own writes. The
+   * versions become the conditions of the commit.
+   */
   List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys) {
     useForWrites(table);
     List<ReadAnswer> answers =
@@ -236,7 +242,10 @@ final class PlainRows {
     return answers;
   }
 
-  /** A leader that knows of a later migration refuses, until this node has learned of it too. */
+  /**
+   * Starts one get. The request names the table as this node knows it, so a leader that knows of a
+   * later migration refuses, until this node has learned of it too.
+   */
   private CompletableFuture<Outcome<ReadAnswer>> attempt(
       TableSpec table, Key key, Optional<ReadLevel> level, TimeLimit deadline) {
     RequestHeader header =
@@ -289,14 +298,14 @@ final class PlainRows {
     return new PagedRows(pages(table, range, wanted, UnaryOperator.identity()));
   }
 
-  /** The same for at least the rows that pass a filter. */
+  /** Scans a whole table for the rows that pass a filter. It may also return other rows. */
   Iterator<Row> scan(TableSpec table, IndexFilter filter, Optional<ReadLevel> wanted) {
     Bytes encoded = filter.encode();
     return new PagedRows(
         pages(table, ScanRange.ALL, wanted, request -> request.withFilter(encoded)));
   }
 
-  /** The same for disjoint ranges, in the order of their keys. */
+  /** Scans disjoint ranges, and returns the rows in the order of their keys. */
   Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, RowScan.Order order, Optional<ReadLevel> wanted) {
     int rowsExpected = Math.min(order.rowsExpected(), PagedRows.FIRST_PAGE_ROWS);
@@ -391,7 +400,9 @@ final class PlainRows {
     return page;
   }
 
-  /** A copy can't catch up while a home of its rows is away. */
+  /**
+   * Names a home that is away as the cause of a refusal, because a copy can't catch up meanwhile.
+   */
   private <T> Outcome<T> blameAwayHome(TableSpec table, ScanRange range, Outcome<T> outcome) {
     if (!(outcome instanceof Outcome.Refused<T> refused)
         || !WAITS_FOR_HOME.contains(refused.refusal().code())) {
@@ -404,7 +415,10 @@ final class PlainRows {
         .orElse(outcome);
   }
 
-  /** The rows of an earlier moment are those of a predecessor, which may have other types. */
+  /**
+   * Refuses a read as of a moment before the table was loaded. The rows of that moment are those of
+   * the table that it has replaced, which may have other types.
+   */
   private static void requireLoaded(TableSpec table, ReadLevel level) {
     if (level.moment().filter(table.load().loadedAt()::isAfter).isPresent()) {
       throw SqlErrors.of(
@@ -424,7 +438,8 @@ final class PlainRows {
   }
 
   /**
-   * Gives snapshots and bounded staleness the moment of the first read, or the present if that is
+   * The level for a read, so that all reads of the transaction show one moment. The first read of a
+   * snapshot or with bounded staleness chooses it: the copy's safe time, or the present if that is
    * too stale. Eventual reads take a moment only if {@link LocalCopies} has chosen one.
    */
   private ReadLevel atOneMoment(TableSpec table, ReadLevel level, Supplier<HlcTimestamp> snapshot) {
@@ -501,13 +516,14 @@ final class PlainRows {
             : 0;
   }
 
-  /** Measures an answer by its documents. */
+  /** Notes for {@code EXPLAIN ANALYZE} that a copy was read, unless the level is strong. */
   private void noteLevel(ReadLevel level) {
     if (!StoreTransaction.isStrong(level)) {
       traffic.ifPresent(Traffic::onCopyRead);
     }
   }
 
+  /** Measures an answer by its documents. */
   private void note(Region region, Stream<Document> documents, long startNanos) {
     traffic.ifPresent(figures -> {
       LongSummaryStatistics sizes = documents.mapToLong(PlainRows::sizeOf).summaryStatistics();

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A table that is not transactional. It has no locks, and its one write waits in PlainRows. */
+/**
+ * A table that is not transactional. It has no locks, and {@link PlainRows} keeps its rows for a
+ * single write at the commit.
+ */
 sealed class PlainTable extends NodeTable {
   /** Any table in a weak transaction, which only reads, and at its own level. */
   static final class LocalCopy extends PlainTable {
@@ -45,7 +48,7 @@ sealed class PlainTable extends NodeTable {
     super(owner, table);
   }
 
-  /** Empty for the table's default. */
+  /** The read level for a guard; empty for the table's default. */
   Optional<ReadLevel> levelFor(Guard guard) {
     Options options = owner.options();
     if (options.isValidated() && !options.isDump() && !options.isSingleStatement()) {
@@ -105,7 +108,7 @@ sealed class PlainTable extends NodeTable {
     writes.forEach(write -> owner.plain.write(table, write.key().key(), write.document()));
   }
 
-  // The rest needs the transaction of the node.
+  // The remaining features need a transaction of the node, so they are absent here.
 
   @Override
   public boolean isHidden(Key key) {

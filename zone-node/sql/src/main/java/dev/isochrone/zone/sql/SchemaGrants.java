@@ -24,10 +24,15 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
       Refusal.of(
           RefusalCode.DISK_FULL, "this node can't write its audit log, so it starts no change");
 
-  /** What DDL needs on one table, under the name of the same call of gRPC. */
+  /**
+   * A permission that DDL needs on one table, with the name of the call of gRPC that does the same.
+   */
   record Need(String call, Demand demand) {}
 
-  /** Refuses a history that the cluster does not allow. */
+  /**
+   * The permissions that a change needs. Also refuses a window of history that the cluster does not
+   * allow.
+   */
   List<Need> needsOf(TableChange change) {
     List<Need> needs = new ArrayList<>();
     change.created().forEach(table -> needs.add(onNew("Tables/CreateTable", table)));
@@ -48,7 +53,7 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
     return needs;
   }
 
-  /** The same for the replacement of all rows of a table. */
+  /** The permissions that replacing all rows of a table needs. It checks the history, too. */
   List<Need> needsOf(TableSpec table, TableSpec successor) {
     checkHistory(successor);
     Need load = need("Loads/Commit", table, grants.whole(table));
@@ -66,7 +71,10 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
         need -> SqlErrors.throwIfRefused(grants.caller().admit(need.call(), need.demand())));
   }
 
-  /** The directory has other homes under the id of such a table. */
+  /**
+   * The permission to create a table. It is judged under an unused id, because the directory may
+   * have other homes under the table's own id.
+   */
   private Need onNew(String call, TableSpec table) {
     return need(
         call, table, grants.whole(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lends the files of statements, with their encryption and quota, to the writes of transactions.
+ * A temporary file for the uncommitted writes of a transaction. It is a {@code SpillFile}, such as
+ * statements use, and so has the same encryption and quota.
  */
 public final class SpilledWrites implements TemporaryFile {
   private final SpillFile file;

@@ -13,9 +13,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Undoes the failed attempts of one statement. The rows that they have locked stay locked, so other
- * writers can't fail the statement forever. Keys without a row don't, because a row may be about to
- * move there. Not thread-safe.
+ * Undoes the failed attempts of one statement, so that it can run again after a conflict. Not
+ * thread-safe.
+ *
+ * <p>The rows that an attempt has locked stay locked, so other writers can't fail the statement
+ * forever. Locks on keys without a row are freed, because a row may be about to move to such a key.
+ * At the end, the rows that only the failed attempts have locked are freed too.
  */
 final class StatementUndo {
 
@@ -42,7 +45,7 @@ final class StatementUndo {
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
   }
 
-  /** The locks of all attempts come after it. */
+  /** The position in the transaction's locks after which those of all attempts come. */
   int lockMark() {
     return lockMark;
   }

@@ -68,7 +68,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The parts of a node that its stores share.
+ * The parts of a node that its stores share, and the questions about tables and homes that they ask
+ * its directory.
+ *
+ * <p>A statement is planned with the tables of one directory, which can change while it runs. So a
+ * table that is passed in may be outdated; the methods {@code require...} fail the statement if
+ * that matters.
  *
  * @param scans reads the next rows of a scan, on this node or on others
  * @param lastHomes remembers {@link #findTransactionalHomes}, which walks all tables
@@ -166,7 +171,7 @@ public record StoreContext(
     var _ = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
   }
 
-  /** One of these regions that the fences of another one skip. */
+  /** Finds one of these regions that is so far away or behind that another one's fences skip it. */
   Optional<Region> findBehind(Collection<Region> regions) {
     HomeVersions versions = directory().overrides().versions();
     List<Region> counted = regions.stream().filter(versions::counts).toList();
@@ -245,8 +250,8 @@ public record StoreContext(
 
   /**
    * Fails with 40001 unless the name still leads to this table, because plain requests go by name.
-   * It also fails if the table has got both a definition and a patch, whose rows may need that
-   * definition.
+   * It also fails if a staged commit has since both changed the definition and patched rows, which
+   * may need the new definition.
    */
   void requireCurrent(TableSpec table) {
     TableSpec found = directory().table(table.name()).orElse(null);

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks and audits what a statement does to rows, as the same request of gRPC. Used by one thread
- * at a time.
+ * Checks the caller's grants for what a statement does to rows, and audits it, as for the same
+ * request of gRPC. Each method throws if the caller lacks the right. Used by one thread at a time.
  *
  * <p>An index or an owned sequence takes the grants of its table. Its writes and guarded reads only
  * serve writes of that table's rows, which are checked and recorded. So any right to write there
@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  *
  * @param admitted a table for which the caller's request of gRPC has been checked already
  * @param detail for the audit log
- * @param vouched the tables on which the engine has found a privilege of SQL
+ * @param vouched the tables for which the engine has found that the caller has a privilege of SQL,
+ * as from {@code GRANT}. The checks of these tables tell the access control so
  */
 record TableGrants(
     StoreContext context,
@@ -59,7 +60,7 @@ record TableGrants(
     return caller.meets(Demand.toSee(demands().table(table)));
   }
 
-  /** A lock holds up the row's writers, so only a writer may take it. */
+  /** Checks a get. A lock holds up the row's writers, so only a writer may take it. */
   void get(TableSpec table, List<Key> keys, Guard guard, ReadLevel level) {
     if (isImplied(table, guard != Guard.NONE)) {
       return;
@@ -77,7 +78,7 @@ record TableGrants(
     }
   }
 
-  /** The same for the rows of a table that are at the homes of another one's ranges. */
+  /** Checks a scan of those rows of a table that are at the homes of another table's ranges. */
   void scanBeside(TableSpec table, TableSpec scanned, List<ScanRange> ranges, ReadLevel level) {
     admit("Data/Scan", at(level, toScan(table, scanned, ranges)));
   }
@@ -113,7 +114,10 @@ record TableGrants(
     }
   }
 
-  /** The check of a request of gRPC covers only the replica of a global row that it names. */
+  /**
+   * Checks the writes of a global table's row in the other homes. The check of a request of gRPC
+   * covers only the copy that it names.
+   */
   void writeReplicas(TableSpec table, List<Key> others, Action action) {
     if (!others.isEmpty()) {
       admit(
@@ -122,7 +126,10 @@ record TableGrants(
     }
   }
 
-  /** The write of their row is checked and recorded. An update needs no right to delete chunks. */
+  /**
+   * Whether all keys are chunks of large values. These need no check, because the write of their
+   * row is checked and recorded. So an update needs no right to delete chunks.
+   */
   private static boolean areChunks(TableSpec table, List<Key> keys) {
     return !keys.isEmpty() && keys.stream().allMatch(key -> Chunks.isChunk(table, key));
   }
@@ -169,6 +176,7 @@ record TableGrants(
     }
   }
 
+  /** Whether an access needs no check of its own; see the comment of this class. */
   private boolean isImplied(TableSpec table, boolean isForWrite) {
     if (NotificationRows.isQueue(table)) {
       return true; // SQL has no name for it, and NOTIFY has its own check.
@@ -209,7 +217,10 @@ record TableGrants(
         .collect(Collectors.toSet());
   }
 
-  /** An entry of an index can tell of a row with any home, unless both have theirs by one rule. */
+  /**
+   * The rows of an access, by their homes. An index entry can tell of a row with any home, so it
+   * counts for all homes of its table, unless index and table share their homes.
+   */
   private Target target(TableSpec table, Supplier<Set<Region>> ownHomes) {
     return Target.of(
             table,
@@ -229,14 +240,17 @@ record TableGrants(
     return demands().table(table).with(statusOf(table));
   }
 
-  /** The engine applies the policies of row security. */
+  /**
+   * The table's status for a check. Row security is not considered, because the engine applies its
+   * policies.
+   */
   private Target.Status statusOf(TableSpec table) {
     return !vouched.isEmpty() && vouched.contains(table.visibleName())
         ? Target.Status.VOUCHED
         : Target.Status.ORDINARY;
   }
 
-  /** Refuses a read that passes no policy, if the table has row security. */
+  /** Checks a read that bypasses the policies of row security, if the table has any. */
   void readUnfiltered(TableSpec table) {
     if (table.attributes().hasRowSecurity()) {
       admit(

@@ -57,7 +57,10 @@ final class TableWaits {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(id.shared());
   }
 
-  /** A commit closes further tables, which may stay closed although it fails to fence them. */
+  /**
+   * Call it before a commit closes further tables. They may stay closed although their fence fails,
+   * and the last fence does not cover them.
+   */
   void forgetFence() {
     lastFence = Optional.empty();
   }
@@ -121,14 +124,20 @@ final class TableWaits {
     return true;
   }
 
-  /** The same before a lock that no write of the statement follows. A new index is no obstacle. */
+  /**
+   * Like {@code awaitOpen}, before a lock that no write of the statement follows. A change that
+   * does not concern reads, such as a new index, then doesn't fail the statement.
+   */
   void awaitOpenToLock(TableSpec table, Waiter waiter) {
     if (awaitIfClosed(table, waiter) && !is(table, now -> Compatibility.keepsReads(table, now))) {
       context.requireDefinition(table);
     }
   }
 
-  /** Runs a strong read once its table is not sealed. Fails if the plan no longer fits the rows. */
+  /**
+   * Runs a strong read once its table is not <b>sealed</b>: a staged commit stops strong reads just
+   * before it publishes. Fails if the plan no longer fits the rows.
+   */
   <T> T read(TableSpec table, Waiter waiter, Supplier<T> read) {
     Supplier<List<TableSpec>> sealed =
         () -> is(table, TableSpec::isSealed) ? closedAmong(List.of(table)) : List.of();
@@ -148,7 +157,10 @@ final class TableWaits {
     return context.directory().table(table.id()).filter(test).isPresent();
   }
 
-  /** Runs work once no obstacles are left, and again whenever a closed table refuses it. */
+  /**
+   * Runs work once no obstacles are left, and again whenever a closed table refuses it. The
+   * obstacles are the closed tables that the work must wait for.
+   */
   @CanIgnoreReturnValue
   <T> T repeat(Supplier<List<TableSpec>> obstacles, Waiter waiter, Supplier<T> work) {
     Waiter limited = limited(waiter);

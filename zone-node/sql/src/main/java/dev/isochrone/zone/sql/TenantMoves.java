@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the tenants that follow their users, when the controllers say so. Thread-safe; never
- * blocks.
+ * Moves the tenants that follow their users, when the controllers say so. The controllers know a
+ * tenant only by a <b>token</b>, a hash of its key, which this node looks up in its own sample of
+ * recent writes. Thread-safe; never blocks.
  */
 public final class TenantMoves implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TenantMoves.class);

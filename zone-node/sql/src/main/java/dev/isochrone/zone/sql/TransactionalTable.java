@@ -37,7 +37,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A table whose reads, locks and writes pass the transaction of the node. */
+/**
+ * A transactional table in a strong transaction. Its reads, locks and writes pass the transaction
+ * of the node. Where that is safe, a read takes a shortcut: a single get goes straight to the
+ * leader, and other reads use this node's replicas.
+ */
 final class TransactionalTable extends NodeTable {
   TransactionalTable(NodeTransaction owner, TableSpec table) {
     super(owner, table);
@@ -88,7 +92,10 @@ final class TransactionalTable extends NodeTable {
         .toList();
   }
 
-  /** Reads rows, and keeps them from being removed: by locks, or else by the commit's checks. */
+  /**
+   * Reads rows, and keeps them from being removed: by locks, or by the commit's checks if the
+   * format level has no modes of locks.
+   */
   private List<Optional<Document>> keepPresent(List<PlacedKey> keys) {
     if (!owner.hasLockModes) {
       List<Transaction.Row> rows = rows(keys, Guard.PRESENCE);
@@ -105,6 +112,7 @@ final class TransactionalTable extends NodeTable {
     }
     NodeStatement statement = owner.statement();
     List<LockedRow> rows = statement.lock(table, keys, RowLockMode.KEY_SHARE, LockWait.WAIT);
+    // A key without a row needs no lock, so give back those that were just taken.
     statement.unlock(
         IntStream.range(0, keys.size())
             .filter(i -> rows.get(i).isNew() && rows.get(i).document().isEmpty())
@@ -145,7 +153,10 @@ final class TransactionalTable extends NodeTable {
             Iterators.transform(List.of(rows::iterator, rest).iterator(), Supplier::get)));
   }
 
-  /** Reads the range again, because no bound can name the chunk at which a page may end. */
+  /**
+   * Continues a scan after its first page. It reads the range again, and skips that page, because
+   * the page may end at a chunk of a large value, which no bound can name.
+   */
   private Iterator<Row> scanAfter(
       List<Row> first, Transaction.View view, ScanRange range, Order order) {
     var more =
@@ -202,7 +213,10 @@ final class TransactionalTable extends NodeTable {
     return Iterators.concat(pages);
   }
 
-  /** A wrong guess must not lead to another region, or to a row that the caller may not read. */
+  /**
+   * Reads an index entry from this node's replica, which may be outdated. A wrong guess must not
+   * lead to another region, or to a row that the caller may not read.
+   */
   @Override
   public Optional<Row> guessEntry(TableSpec entries, Key key) {
     if (owner.options().isValidated()
@@ -276,7 +290,7 @@ final class TransactionalTable extends NodeTable {
     if (!canUnlock()) {
       return Guard.VALIDATE;
     }
-    // The search of the commit belongs to the statement that is running then.
+    // The commit may repeat this search, so the statement is looked up each time.
     Function<Transaction.View, Guard> guard = view -> owner.statement().readChildrenIn(view);
     NodeLocks locks = owner.begun().locks();
     return guard.apply(

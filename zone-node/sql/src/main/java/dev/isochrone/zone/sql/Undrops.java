@@ -90,7 +90,10 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
     return new Backfill(engine.library(), store, transaction -> engine.context(store, transaction));
   }
 
-  /** The same in the database of a table. The undrop refuses a table that is unknown. */
+  /**
+   * A {@code Backfill} that runs in the database of a table. For an unknown table it returns the
+   * default one, and the undrop refuses that table.
+   */
   private Backfill backfill(Store store, int tableId) {
     return stores
         .context()

@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Warns in {@code isochrone status} of the tables with {@code home_of} that must be searched in all
- * homes, because they lack {@link Reference#ofHomes}. Thread-safe; never blocks.
+ * Warns in {@code isochrone status} of the tables with {@code home_of} whose rows are not
+ * guaranteed to be in their parents' homes. They lack the one valid foreign key that {@link
+ * Reference#ofHomes} requires, so statements must search them in all homes. Thread-safe; never
+ * blocks.
  */
 public final class UntiedTables {
   private final NodeStores stores;

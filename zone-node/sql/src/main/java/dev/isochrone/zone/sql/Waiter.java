@@ -83,12 +83,15 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return TimeLimit.in(ATTEMPTS_MAX, ticker);
   }
 
-  /** The same for a request that writes so many rows. */
+  /** The deadline for a request that writes so many rows. */
   TimeLimit deadline(long rows) {
     return TimeLimit.in(ATTEMPTS_MAX.plus(PER_ROW.multipliedBy(rows)), ticker);
   }
 
-  /** Starts an attempt, and works for it during the first poll. */
+  /**
+   * Starts an attempt. For the length of one poll, this thread runs the attempt's steps itself,
+   * instead of leaving them to other threads.
+   */
   <T> CompletableFuture<Outcome<T>> start(Attempt<T> attempt, TimeLimit deadline) {
     return WaitingThread.run(
         TimeLimit.in(Duration.ofMillis(POLL_MILLIS), ticker), () -> attempt.start(deadline));
@@ -133,7 +136,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return repeatBlocking(deadline, isRetryable, () -> await(start(attempt, deadline)));
   }
 
-  /** The same for attempts that wait for their outcome themselves. */
+  /** Like {@code repeat}, for attempts that wait for their outcome themselves. */
   <T> Outcome<T> repeatBlocking(
       TimeLimit deadline, Predicate<Refusal> isRetryable, Supplier<Outcome<T>> attempt) {
     for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS)) {
@@ -149,8 +152,8 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   /**
-   * Whether a repetition may succeed. It fails again for a caller outside a residency domain, which
-   * gets {@code NOT_HOME} with an endpoint.
+   * Whether a repetition may succeed. {@code NOT_HOME} with an endpoint is the exception: the
+   * caller is outside the row's residency domain, and would be refused again.
    */
   public static boolean isTransient(Refusal refusal) {
     return refusal.kind() == RefusalKind.LATER

@@ -14,26 +14,34 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The time up to which a partition may forget deletions of multi-master rows and moved rows.
+ * Computes the <b>horizon</b>: the time up to which a partition may remove the tombstones of
+ * multi-master rows and of rows that have moved. Not thread-safe.
  *
- * <p>Several regions send these rows, also with versions of others. A first survey shows that all
- * regions have the deletions up to some time, so none puts an older version into its outbox any
- * more. A later one shows that what the outboxes had by then can't arrive here any more. Not
- * thread-safe.
+ * <p>Several regions send such rows, also with versions that other regions wrote. A tombstone must
+ * stay as long as an older version of its row can arrive from any of them. The horizon therefore
+ * advances with two {@link Survey} results:
+ * <ol>
+ * <li>A first survey shows that all regions have all deletions up to some time T. From then on, no
+ * region puts a version that these deletions have replaced into its outbox.
+ * <li>A later survey shows that the changes which the outboxes had at the first survey can't arrive
+ * here any more. T becomes the horizon, and this survey is the first one of the next round.
+ * </ol>
  */
 final class DeletionHorizon {
   private Set<Origin> regions = Set.of();
   private MergedPartitions merged = MergedPartitions.NONE;
   private HlcTimestamp horizon = HlcTimestamp.MIN;
 
-  /** The first survey, and the horizon once its changes have passed. */
+  /** What the other regions answered in the first survey of the present round. */
   private List<PartitionProgress> first = List.of();
 
+  /** The time that becomes the horizon once the changes of {@code first} can't arrive any more. */
   private HlcTimestamp next = HlcTimestamp.MIN;
 
   /**
-   * The horizon. It begins anew if a region joins, which may have written rows already, and after a
-   * merge, which adds rows of other senders.
+   * Returns the horizon. It falls back to {@code HlcTimestamp.MIN} if a region joins, because that
+   * region may have written rows already. It also falls back after a merge, which adds rows of
+   * other senders.
    */
   HlcTimestamp current(PartitionMetadata metadata) {
     return PartitionProgress.of(metadata).regions().equals(regions) && !hasMerged(metadata)
@@ -45,7 +53,10 @@ final class DeletionHorizon {
     return !metadata.parts().split().merged().equals(merged);
   }
 
-  /** Takes the result of a {@link Survey}. Ignores it unless all know exactly the asked regions. */
+  /**
+   * Takes the result of a {@link Survey}. The result counts only if every partition knows exactly
+   * the regions that have answered; otherwise the horizon falls back to {@code HlcTimestamp.MIN}.
+   */
   void onSurvey(PartitionMetadata metadata, List<PartitionProgress> others) {
     List<PartitionProgress> all = new ArrayList<>(others);
     all.add(PartitionProgress.of(metadata));
@@ -55,6 +66,8 @@ final class DeletionHorizon {
       horizon = HlcTimestamp.MIN;
       return;
     }
+    // The two surveys can't be compared if the regions or this partition's slots have changed, or
+    // if a sender has renumbered its outbox. This survey then only begins a new round.
     if (!asked.equals(regions) || hasMerged(metadata) || !offsets(others).equals(offsets(first))) {
       horizon = HlcTimestamp.MIN;
     } else if (hasPassed(metadata, others)) {
@@ -74,7 +87,11 @@ final class DeletionHorizon {
         .collect(Collectors.toMap(PartitionProgress::partition, PartitionProgress::offset));
   }
 
-  /** Whether the changes of the first survey were applied here, and can't be sent again. */
+  /**
+   * Whether all changes that the other regions' outboxes had at the first survey are applied here,
+   * and are trimmed from these outboxes, so that they can't be sent again. Both surveys list the
+   * partitions in the same order.
+   */
   private boolean hasPassed(PartitionMetadata metadata, List<PartitionProgress> later) {
     for (int i = 0; i < first.size(); i++) {
       PartitionProgress then = first.get(i);

@@ -23,15 +23,17 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What is old enough to be removed.
+ * The times up to which tombstones and conflict records are old enough to be removed. Each time is
+ * inclusive.
  *
- * @param rows deleted rows whose deletion is not after this time
- * @param conflicts conflict records whose later write is not after this time
- * @param multiMaster like {@code rows}, for multi-master tables and moved rows: several regions
- *     send their versions
- * @param otherLww the same for deletions of other regions in {@code lww} tables. They stay twice as
- *     long, so that their writer forgets them first: it would report a conflict with a write that
- *     found no trace of the row
+ * @param rows the limit for tombstones of rows that have never left their first home
+ * @param conflicts the limit for conflict records, compared with the later of their two writes
+ * @param multiMaster the limit for tombstones of multi-master rows and moved rows. Several regions
+ * send versions of these rows, so it is {@code rows}, but at most the {@link DeletionHorizon}
+ * @param otherLww replaces {@code multiMaster} for deletions that other regions wrote in {@code
+ * lww} tables. These stay twice as long, so that the deleting region forgets them first. Otherwise
+ * this region could write the row without a trace of the deletion, and the deleting region would
+ * report a conflict
  */
 record Expiry(
     HlcTimestamp rows, HlcTimestamp conflicts, HlcTimestamp multiMaster, HlcTimestamp otherLww) {
@@ -45,8 +47,9 @@ record Expiry(
   }
 
   /**
-   * Keeps deletions that the frontier of a region with a split has not passed. The parent's link
-   * may still bring an older version of a row whose deletion came by the child's link.
+   * Returns a copy whose limit {@code rows} is at most the frontier of each other region that has
+   * split a partition. A deletion can come by the link of the child partition, while the parent's
+   * link still has an older version of the row to bring.
    */
   Expiry afterSplits(PartitionMetadata metadata) {
     HlcTimestamp newest = rows;
@@ -59,7 +62,10 @@ record Expiry(
     return new Expiry(newest, conflicts, multiMaster, otherLww);
   }
 
-  /** Nothing is as old as {@link HlcTimestamp#MIN}. */
+  /**
+   * The time that lies {@code age} before now. An age of zero means "keep for ever", and gives
+   * {@link HlcTimestamp#MIN}, because nothing is that old.
+   */
   private static HlcTimestamp before(HlcTimestamp now, Duration age) {
     return age.isZero()
         ? HlcTimestamp.MIN
@@ -77,6 +83,10 @@ record Expiry(
             && !stamp.at().isAfter(newestExpired(rule, row.version(), self)));
   }
 
+  /**
+   * The limit that applies to a tombstone. Only multi-master tables have a policy. In other tables,
+   * a home epoch below {@code HomeVersions.FIRST} means that the row has never moved.
+   */
   private HlcTimestamp newestExpired(ActiveRule rule, Version version, Origin self) {
     boolean isOwn = version.stamp().origin().equals(self);
     return rule.policy()
@@ -85,7 +95,8 @@ record Expiry(
   }
 
   /**
-   * The later one of the two writes counts, or the arrival of a late version.
+   * Whether the conflict record can be removed. Its age counts from the later of its two writes, or
+   * from the arrival of a late version.
    *
    * @throws StoreException if the record is damaged
    */

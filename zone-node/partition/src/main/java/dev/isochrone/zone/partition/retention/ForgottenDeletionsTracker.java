@@ -15,8 +15,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes the deletions that retention removes from {@code vector} tables. A later write of such a
- * row replaces them in regions that still have them.
+ * Keeps the partition's {@code ForgottenDeletions} up to date: one causal context that covers all
+ * tombstones which retention has removed from tables with siblings.
+ *
+ * <p>Other regions may still have such a tombstone. A later write that finds no row adds this
+ * context to its own, and so replaces the tombstone there instead of becoming its sibling.
  */
 public final class ForgottenDeletionsTracker implements RowObserver {
 
@@ -43,7 +46,8 @@ public final class ForgottenDeletionsTracker implements RowObserver {
       return;
     }
     ActiveRule rule = state.rules().get(key.tableId());
-    // Rows of dropped tables go before the horizon, so their stamps could cover live versions.
+    // Dropped tables are left out. Their rows are removed without waiting for the deletion horizon,
+    // so their stamps could cover live versions of other tables.
     if (rule != null
         && !rule.isDropped()
         && rule.policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {

@@ -9,10 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a partition has received and may still send, at one log position.
+ * What a partition has received and may still send, at one log position. It is the partition's
+ * answer to a {@link Survey}.
  *
- * @param regions all regions that its log knows, with its own and without removed ones
- * @param complete it has all versions of these regions up to this time, or newer ones
+ * @param regions all regions that the partition's log knows, with its own and without removed ones
+ * @param complete the partition has all versions of these regions up to this time, or newer
+ * versions of the same rows
  * @param offset what links add to the sequences of its outbox; grows when changes are sent again
  * @param written the last sequence of its outbox
  * @param trimmed the outbox no longer has the changes up to this sequence

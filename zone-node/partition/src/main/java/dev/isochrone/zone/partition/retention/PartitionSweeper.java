@@ -18,11 +18,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes expired data of one partition while this node leads it. Dropped tables wait for no other
- * region. They go as a whole, or below format level 4 by a sweep of their own. Not thread-safe.
+ * Removes expired data of one partition while this node leads it. Not thread-safe.
+ *
+ * <p>One {@link Sweep} removes old tombstones and conflict records, once no other region needs
+ * them. The sweeper surveys the other regions for the {@link DeletionHorizon}, which limits that
+ * sweep.
+ *
+ * <p>Dropped tables wait for no other region. The {@link TableClearer} removes them as a whole.
+ * Below format level 4, a second sweep removes them row by row instead.
  */
 public final class PartitionSweeper {
-  /** Changes that other regions sent before they knew of the drop may arrive later. */
+  /**
+   * How often the sweep of dropped tables begins again. Changes that other regions sent before they
+   * knew of the drop may arrive after a pass.
+   */
   private static final Duration DROPPED_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration INTERVAL_MAX = Duration.ofHours(1);
@@ -74,6 +83,11 @@ public final class PartitionSweeper {
     this.old = new Sweep(replica, this::canExpire, expiry, interval(config), ticker, removed);
   }
 
+  /**
+   * Whether a table that is not dropped can have anything that expires. It can have conflict
+   * records if it is multi-master, or once the log has a freeze. An age of zero means "keep for
+   * ever".
+   */
   private boolean canExpire(ActiveRule rule) {
     boolean mayHaveConflicts =
         rule.policy().isPresent() || replica.metadata().parts().freeze().homeVersion() > 0;
@@ -81,7 +95,10 @@ public final class PartitionSweeper {
         && (!config.deletedRows().isZero() || (mayHaveConflicts && !config.conflicts().isZero()));
   }
 
-  /** Waiting a tenth of the shorter time adds little to it. */
+  /**
+   * The time between two passes: a tenth of the shorter of the two configured ages, and at most an
+   * hour. So data stays only a little longer than configured.
+   */
   private static Duration interval(RetentionConfig config) {
     Duration interval = INTERVAL_MAX;
     for (Duration age : new Duration[] {config.deletedRows(), config.conflicts()}) {
@@ -129,6 +146,10 @@ public final class PartitionSweeper {
     }
   }
 
+  /**
+   * Whether any tombstone may wait for the horizon, so that surveys are needed. Those of
+   * multi-master tables do. Once the log has a freeze, rows of any table may have moved.
+   */
   private boolean needsHorizon(PartitionMetadata metadata) {
     boolean hasMoves = metadata.parts().freeze().homeVersion() > 0;
     return !config.deletedRows().isZero()

@@ -12,11 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a partition had written and received at one log position. All its rows and conflict records
- * of that position are contained in these changes.
+ * What a partition had written and received at one log position. These changes contain all rows and
+ * conflict records that it had at that position. A sweep notes the point when it reads rows, and
+ * removes the expired ones once all regions have passed the point.
  *
- * @param written the last sequence of its outbox
- * @param received the last position of each remote partition
+ * @param written the last sequence of the partition's outbox
+ * @param received the last applied position of each remote partition
  */
 record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received) {
   static ReplicationPoint of(PartitionMetadata metadata) {
@@ -25,7 +26,10 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
     return new ReplicationPoint(metadata.outbox().last(), received);
   }
 
-  /** Whether a sender has merged since. Its parent sends these changes, under other sequences. */
+  /**
+   * Whether one of the sending partitions has since merged into its parent. The parent sends that
+   * partition's changes under other sequences, so this point can't be compared any more.
+   */
   boolean isOutdated(PartitionMetadata metadata) {
     return received.entrySet().stream()
         .anyMatch(from ->

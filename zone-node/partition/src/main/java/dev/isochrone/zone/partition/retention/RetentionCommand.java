@@ -26,8 +26,8 @@ public sealed interface RetentionCommand extends Command {
   ApplyResult applyTo(RetentionHandler handler);
 
   /**
-   * Removes what no region needs any more. The leader chose it by its clock and configuration,
-   * which apply must not use.
+   * Removes old tombstones, rows of dropped tables, and conflict records. The leader chooses them,
+   * because that needs its clock and configuration, which apply must not use.
    *
    * @param rows deleted rows and rows of dropped tables, each by its newest version
    */
@@ -40,7 +40,10 @@ public sealed interface RetentionCommand extends Command {
       conflicts = List.copyOf(conflicts);
     }
 
-    /** Without what the partition has given to a child, which copies it as it was. */
+    /**
+     * Returns a copy without the rows that the partition has given to a child. These must not
+     * change, because the child copies them as they were.
+     */
     Remove within(PartitionIdentity partition) {
       return new Remove(
           rows.stream().filter(row -> partition.contains(row.key())).toList(),
@@ -74,11 +77,11 @@ public sealed interface RetentionCommand extends Command {
   }
 
   /**
-   * Removes rows that the region does not hold, with their conflict records, and ends the history
-   * of their table.
+   * Removes rows that the region no longer holds, as after a relocation, with their conflict
+   * records. It also discards the history of their table.
    *
-   * @param homeVersion that of the directory which chose the rows. Refused if the partition has
-   *     heard of a later one, which may have brought them back
+   * @param homeVersion the home version of the directory that chose the rows. Apply refuses the
+   * command if the partition has heard of a later version, which may have brought the rows back
    */
   record Forget(int homeVersion, int tableId, List<StoredKey> rows) implements RetentionCommand {
     private static final CommandKind KIND =
@@ -108,7 +111,10 @@ public sealed interface RetentionCommand extends Command {
     }
   }
 
-  /** Ends all changes of dropped tables, also by other regions, splits and merges. */
+  /**
+   * Makes dropped tables immutable: from here on, not even other regions, splits and merges change
+   * their rows. It is the first step of {@link TableClearer}.
+   */
   record Detach(List<Integer> tables) implements RetentionCommand {
     private static final CommandKind KIND =
         new CommandKind(
@@ -137,8 +143,8 @@ public sealed interface RetentionCommand extends Command {
    * Removes all rows and conflict records of detached tables.
    *
    * @param digests each table's part of the partition's digest, by table id
-   * @param partitions that of the {@code SplitProgress} when they were summed; a later split voids
-   *     them
+   * @param partitions the value of {@code SplitProgress.partitions} when the digests were summed. A
+   * split since then has taken rows away, so the command then has no effect
    */
   record Clear(Map<Integer, Digest> digests, int partitions) implements RetentionCommand {
     private static final CommandKind KIND = new CommandKind(122, "clear_tables", Clear::read);

@@ -17,8 +17,8 @@ public record RetentionConfig(Duration deletedRows, Duration conflicts) {
       new RetentionConfig(Duration.ofDays(7), Duration.ofDays(30));
 
   /**
-   * Refuses a table's window of history, because a scan of the past finds deleted rows by their
-   * tombstones.
+   * Refuses a table's window of history unless it is shorter than the time for which tombstones are
+   * kept. A scan of the past finds deleted rows by their tombstones.
    */
   public Optional<Refusal> checkHistory(Duration window) {
     return deletedRows.isZero() || window.compareTo(deletedRows) < 0

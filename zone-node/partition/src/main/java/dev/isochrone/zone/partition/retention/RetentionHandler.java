@@ -16,14 +16,14 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Removes rows and conflict records that no region needs any more. Only the apply thread may use
- * it.
+ * Applies the {@link RetentionCommand}s, which remove rows and conflict records that no region
+ * needs any more. Only the apply thread may use it.
  */
 public record RetentionHandler(StateView state, PartitionRows rows, Consumer<ActiveRule> setRule) {
 
   /**
-   * Keeps a row that has changed since the leader chose it, or that is live in a table that still
-   * exists.
+   * Removes what the leader has chosen. It skips a row that has changed since, and a live row of a
+   * table that still exists.
    */
   ApplyResult remove(RetentionCommand.Remove proposed) {
     RetentionCommand.Remove command = state.identity().map(proposed::within).orElse(proposed);
@@ -67,6 +67,7 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
   }
 
   ApplyResult clear(RetentionCommand.Clear command) {
+    // A split since the sums were made has taken rows away, so the digests are wrong.
     if (command.partitions() != state.split().partitions()) {
       return ApplyResult.Acknowledged.NOTED;
     }

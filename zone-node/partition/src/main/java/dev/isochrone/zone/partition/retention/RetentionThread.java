@@ -46,7 +46,8 @@ public final class RetentionThread implements AutoCloseable {
    * Starts the thread {@code "retention-" + name}.
    *
    * @param replicas the node's open replicas
-   * @param formatLevel the first release can't read the log entries that remove something
+   * @param formatLevel the cluster's format level. Nothing is removed until it allows {@code
+   * RETENTION}, because the first release can't read these log entries
    */
   public RetentionThread(
       String name,

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A few rows or conflict records of a table that were read together.
+ * The unit in which a {@link Sweep} works: a few rows or conflict records of one table that were
+ * read together.
  *
- * @param rule the table's rule at that time
+ * @param rule the table's rule when the slice was read
  * @param expired what can be removed once all regions are past {@code point}
- * @param hasCandidates whether it has anything that can expire, now or later
+ * @param point what the partition had written and received when the slice was read
+ * @param hasCandidates whether the slice has anything that can expire, now or later
  * @param next where the next slice begins; empty if this is the table's last one
  */
 record Slice(
@@ -92,7 +94,10 @@ record Slice(
     }
   }
 
-  /** A copy of all rows finds conflict records only through their row, so the row outlasts them. */
+  /**
+   * Whether the row must stay because it has conflict records. A copy of all rows finds these
+   * records only through their row.
+   */
   private static boolean hasConflicts(Replica replica, ActiveRule rule, KeyedRow row) {
     return !rule.isDropped() && replica.store().conflicts().hasAny(row.key());
   }

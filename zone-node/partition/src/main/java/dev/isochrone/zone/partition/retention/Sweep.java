@@ -25,14 +25,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through tables of one partition, slice by slice, and removes what has expired. Each pass
- * begins some time after the previous one began. A slice with expired data waits until every region
- * has applied all changes that the partition had when the slice was read; meanwhile the sweep
- * stands still, since nothing else could be removed either. While the partition does not change, a
- * pass reads only the tables in which something can still expire. Not thread-safe.
+ * Goes through tables of one partition, and removes what has expired. Not thread-safe.
+ *
+ * <p>A <b>pass</b> reads the tables one {@link Slice} at a time, and each pass begins a fixed time
+ * after the previous one began. A slice with expired data waits until every region has applied all
+ * changes that the partition had when the slice was read. The sweep then proposes the removal. It
+ * reads no further slice meanwhile, since nothing else could be removed either.
+ *
+ * <p>While the partition does not change, a pass reads only the tables in which something can still
+ * expire.
  */
 final class Sweep {
-  /** Each removed row pays for reading this many rows sooner than the steps would. */
+  /**
+   * Each removed row allows {@code catchUp} to read this many rows ahead of the regular steps. So a
+   * sweep speeds up only while it finds much to remove.
+   */
   private static final int READS_PER_REMOVAL = 16;
 
   private final Replica replica;
@@ -43,9 +50,11 @@ final class Sweep {
   private final LongAdder removed;
 
   private Optional<Slice.Place> place = Optional.empty(); // Empty between two passes.
+  /** The slice that is read, but whose expired data is not removed yet. */
   private @Nullable Slice waiting;
   private @Nullable CompletableFuture<Outcome<ApplyResult.Acknowledged>> removal;
   private long passBeganNanos;
+  /** How many rows extra steps may still read in this pass. */
   private long readsEarned;
 
   /** What the partition had when the last pass over all tables began. */
@@ -54,6 +63,7 @@ final class Sweep {
   /** The tables in which that pass has found something that can expire. */
   private final Set<Integer> withCandidates = new HashSet<>();
 
+  /** Whether the partition had the same content at the start of this pass as {@code surveyed}. */
   private boolean isUnchanged;
 
   private record Content(Digest digest, Map<Integer, ActiveRule> rules, int homeVersion) {}
@@ -85,6 +95,7 @@ final class Sweep {
   /** Reads at most one slice, and proposes at most one removal. */
   void step() {
     finishRemoval();
+    // Read the next slice. Read a waiting one again if a merge has made its point useless.
     if (waiting == null || (removal == null && waiting.point().isOutdated(replica.metadata()))) {
       waiting = read();
     }

@@ -22,9 +22,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
- * Removes the dropped tables of a partition as a whole, while this node leads it. The partition's
- * digest must lose the part of such a table, so the leader first makes the table immutable, and
- * then sums it. A table's rule has its stage, so any leader can continue. Not thread-safe.
+ * Removes the dropped tables of a partition as a whole, while this node leads it. Not thread-safe.
+ *
+ * <p>The partition keeps a digest over all its rows and conflict records, from which a removed
+ * table's part must be subtracted. So the leader first makes the table immutable (<b>detaches</b>
+ * it), then computes that part with a {@link TableSum}, and logs it in the command that clears the
+ * table. The table's rule in the log records the stage, so any leader can continue.
  *
  * <pre>
  *   stage      rows and conflict records            left by
@@ -34,7 +37,10 @@ import java.util.function.Predicate;
  * </pre>
  */
 public final class TableClearer {
-  /** Each command costs a flush, so the drops of this time share their commands. */
+  /**
+   * The least time between two DETACH commands. Each command costs a flush, so the tables that are
+   * dropped within this time share their commands.
+   */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private static final int TABLES_PER_COMMAND_MAX = 2_000;
@@ -52,10 +58,13 @@ public final class TableClearer {
   private CompletableFuture<?> proposal = CompletableFuture.completedFuture(true);
   private long nextDetachNanos;
 
-  /** The sum in which the last step has ended, by table id. */
+  /** The sum that the last step could not complete, by table id; at most one. */
   private Map<Integer, TableSum> unfinished = Map.of();
 
-  /** Changes with each split, which takes rows of detached tables, too. */
+  /**
+   * The last known value of {@code SplitProgress.partitions}. It changes with each split, which
+   * takes rows of detached tables away, and so makes an unfinished sum wrong.
+   */
   private int partitions;
 
   /**
@@ -90,6 +99,11 @@ public final class TableClearer {
     }
   }
 
+  /**
+   * Sums detached tables from the store's flushed files, and proposes to clear those whose sums are
+   * complete. The files must show the same detached tables as the log, and no split that has yet to
+   * take its rows away. Otherwise this only requests a flush.
+   */
   private void clear(List<Integer> tables) {
     try (KvSnapshot engine = replica.store().flushed()) {
       if (PartitionMetadataCodec.isInstalling(engine)) {

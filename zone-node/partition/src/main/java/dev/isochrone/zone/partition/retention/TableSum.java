@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Sums the digest of a detached table in steps. The table never changes, so each step may read
- * another snapshot. A step that throws spoils the sum.
+ * Computes a detached table's part of the partition's digest, in steps. The table never changes, so
+ * each step may read another snapshot. After a step has thrown, the sum is wrong and must be
+ * discarded.
  */
 final class TableSum {
-  /** An entry takes as long as this many further bytes. */
+  /** The fixed cost of reading an entry, expressed in bytes and added to its size. */
   private static final int ENTRY_BYTES = 100;
 
   private final int tableId;
@@ -78,7 +79,10 @@ final class TableSum {
     return entries;
   }
 
-  /** The complete sum. Fails if rows are missing, because all replicas would adopt the error. */
+  /**
+   * Returns the complete sum. Throws if the number of live rows that were read differs from the
+   * partition's count, because all replicas would adopt the wrong digest.
+   */
   Digest digest(PartitionMetadata metadata) {
     long expected =
         RowCountKey.ofTable(metadata.parts().rowCounts(), tableId).values().stream()

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the cursors of one origin's partitions past changes that have no rows for this partition.
- * It needs {@code BUNDLED_LINKS}.
+ * It needs the format feature {@code BUNDLED_LINKS}.
  *
- * <p>All partitions of a log apply one instance, and most of them have the same cursors. So the
- * instance remembers its results, and the work is done once for the log. Thread-safe.
+ * <p>All partitions of a log apply the same instance of this command, and most of them have equal
+ * cursors. So the instance remembers the new cursors for each map of old ones, and the work is done
+ * once for the log. Thread-safe.
  */
 public final class AdvanceCursors implements RowCommand {
   static final CommandKind KIND =
@@ -37,12 +38,16 @@ public final class AdvanceCursors implements RowCommand {
           in ->
               new AdvanceCursors(in.nonNegativeLong("layout version"), in.list(1, Advance::read)));
 
-  /** Lets partitions share their cursors again after a part with rows, or after a restart. */
+  /**
+   * Makes equal cursor maps one object, because {@code results} finds them by identity. Partitions
+   * get maps of their own by applying a batch with rows, or by a restart.
+   */
   private static final Interner<CursorMap> SHARED = Interners.newWeakInterner();
 
   private final long layoutVersion;
   private final List<Advance> advances;
   private final HlcTimestamp latest;
+  /** The receiving partitions that have rows in the batches of any advance. */
   private final Set<Integer> withRows = new HashSet<>();
 
   @GuardedBy("this") private final IdentityHashMap<CursorMap, CursorMap> results = new IdentityHashMap<>();
@@ -50,7 +55,7 @@ public final class AdvanceCursors implements RowCommand {
   /**
    * Creates the command.
    *
-   * @param layoutVersion of the layout by which the batches were split
+   * @param layoutVersion the version of the layout by which the batches were split into parts
    */
   public AdvanceCursors(long layoutVersion, List<Advance> advances) {
     if (advances.stream().map(advance -> advance.sender().origin()).distinct().count() != 1) {
@@ -83,7 +88,8 @@ public final class AdvanceCursors implements RowCommand {
   }
 
   /**
-   * A partition's cursors after all advances that leave no gap, and whose senders have not merged.
+   * Returns a partition's cursors after this command. It skips an advance that begins beyond the
+   * partition's cursor, which would leave a gap, and an advance whose sender has merged.
    */
   synchronized CursorMap after(CursorMap before, int partition) {
     return isPlainFor(partition)

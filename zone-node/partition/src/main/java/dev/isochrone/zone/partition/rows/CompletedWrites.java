@@ -16,14 +16,18 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 
 /**
- * Remembers the writes of a failed region that its heir has completed from intents. The region's
- * own versions of these writes arrive later, and must not count as lost: replaying them could
- * destroy newer writes.
+ * Remembers the writes of a failed region that its heir has completed. Only the apply thread may
+ * use an instance.
  *
- * <p>The heir stores a <b>receipt</b> for each such write. A receipt is a withdrawn conflict record
- * of a version without content, whose stamp is the commit time. So it follows its row through
- * splits, merges and moves, reaches all regions, and expires. The real version has a later stamp,
- * which the heir may not know. Only the apply thread may use an instance.
+ * <p>A commit over several regions leaves a copy of each region's writes, an <b>intent</b>, with
+ * that region's standby. After a failover, the heir writes the intents of committed transactions
+ * itself. The failed region's own versions of these writes arrive later, and must not count as
+ * lost: replaying them could destroy newer writes.
+ *
+ * <p>So the heir stores a <b>receipt</b> for each such write. A receipt is a withdrawn conflict
+ * record of a version without content, whose stamp is the commit time. As a conflict record, it
+ * follows its row through splits, merges and moves, reaches all regions, and expires. The real
+ * version has a later stamp, which the heir may not know.
  */
 public record CompletedWrites(PartitionRows rows) {
 
@@ -42,7 +46,10 @@ public record CompletedWrites(PartitionRows rows) {
         write.key(), new StoredRow(version, RecordCodec.encode(write.key(), empty)));
   }
 
-  /** Whether the record is open, but has a receipt. */
+  /**
+   * Whether the record reports a transaction's write as lost, although a receipt of the same commit
+   * shows that an heir has completed it.
+   */
   boolean refutes(ConflictRecord record) {
     RowVersion late = record.loser();
     return record.state() == State.RECORDED
@@ -54,8 +61,8 @@ public record CompletedWrites(PartitionRows rows) {
   }
 
   /**
-   * Withdraws what a newly stored record or receipt refutes. Other regions than the heir can get
-   * the two in either order.
+   * Withdraws the open records that have a receipt, after a record or a receipt was stored. Regions
+   * other than the heir can get the two in either order.
    */
   void onStored(ConflictRecord stored) {
     List<ConflictRecord> affected =

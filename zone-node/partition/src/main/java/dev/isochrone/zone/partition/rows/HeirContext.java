@@ -16,10 +16,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The context of a version that an heir writes while it lacks writes of failed regions. For each
- * failed region, the context has the time up to which the heir has that region's versions of the
- * row. So every region that has a late version can tell that this version was lost, even if the
- * heir never gets it. Pure.
+ * Builds and reads the causal context of a version that an heir writes while it still lacks writes
+ * of failed regions. Pure.
+ *
+ * <p>For each failed region, the context has the time up to which the heir has that region's
+ * versions of the row. Suppose that eu-west has the writes of the failed us-east up to 10:00, and
+ * writes a row. If ap-south has a version of that row which us-east wrote at 10:01, the context
+ * tells it that this version was lost, even if eu-west never gets it.
  */
 final class HeirContext {
   private HeirContext() {}
@@ -35,6 +38,7 @@ final class HeirContext {
     }
     SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>();
     for (Origin failed : rules.freeze().failed()) {
+      // Once a failed region is removed, or its freeze has arrived, the heir lacks nothing of it.
       if (!failed.equals(next.stamp().origin())
           && !rules.departures().isRemoved(failed)
           && OriginFrontier.receivedFreeze(rules.received(), failed)
@@ -49,8 +53,8 @@ final class HeirContext {
   }
 
   /**
-   * The context of a writer that also has this version, which can be ahead of its region's
-   * frontier.
+   * Raises the times of a context to those of a version that the writer has seen, which can be
+   * ahead of its region's frontier. It adds no region to the context.
    */
   static CausalContext with(CausalContext context, RowVersion seen, RoutingRules rules) {
     SortedMap<Origin, HlcTimestamp> upTo =
@@ -59,7 +63,11 @@ final class HeirContext {
     return verified(new CausalContext(upTo), rules);
   }
 
-  /** A region with older disks has skipped its lost versions, so its later times cover nothing. */
+  /**
+   * Lowers each time to where its region's disks were last verified. A region that has started from
+   * older disks has skipped its lost versions, so a later time would not prove that the writer has
+   * them.
+   */
   private static CausalContext verified(CausalContext context, RoutingRules rules) {
     SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>(context.upTo());
     upTo.replaceAll(
@@ -67,7 +75,11 @@ final class HeirContext {
     return new CausalContext(upTo);
   }
 
-  /** The record of the older of two versions of a row, if the newer one's writer lacked it. */
+  /**
+   * Compares two versions of a row from different home epochs. Returns a conflict record for the
+   * older one if the newer one's context names its region, but does not cover it. A version that
+   * the same commit has written, or that no failover can lose, gets no record.
+   */
   static Optional<ConflictRecord> findLoss(
       StoredKey key, StoredRow one, StoredRow other, HlcTimestamp now) {
     if (one.version().homeEpoch() == other.version().homeEpoch()) {

@@ -23,14 +23,14 @@ import java.util.TreeMap;
 
 /**
  * Commits a transaction in several partitions of one log, which all get this command in the same
- * entry and with the same time. It needs {@code JOINT_WRITES}.
+ * entry and with the same time. It needs the format feature {@code JOINT_WRITES}.
  *
- * <p>Apply checks no conditions. Partitions flush separately, so in a replay none can tell what the
- * others have found. Instead, the leader checks them before it logs the command: see {@code
- * JointWrites}.
+ * <p>Apply checks no conditions. Partitions flush separately, so when the log is replayed, no
+ * partition can tell what the others have found. Instead, the leader checks the conditions before
+ * it logs the command: see {@code JointWrites}.
  *
  * @param session the first partition notes the commit under this sequence; see {@link #probe}
- * @param shares the encoded mutations of each partition, which decodes only its own
+ * @param shares the encoded mutations by partition id. Each partition decodes only its own
  */
 public record JointWrite(
     TransactionId id, SessionSequence session, SortedMap<Integer, Bytes> shares)
@@ -40,6 +40,7 @@ public record JointWrite(
   /** Each partition of an entry copies all its commands, so larger commits take two phases. */
   public static final int BYTES_MAX = 128 << 10;
 
+  /** A condition that no row meets. */
   private static final Condition NEVER =
       new Condition.IsVersion(new Version(0, new Stamp(HlcTimestamp.MIN, new Origin(1))));
 
@@ -64,9 +65,10 @@ public record JointWrite(
   }
 
   /**
-   * A write to the first partition that ends any doubt about this command. If the command was
-   * applied, the probe counts as its repetition, and returns its version. Otherwise its condition
-   * fails, and uses up the sequence, so that no leader takes the command later.
+   * Returns a write to the first partition that finds out whether this command was applied, if its
+   * answer was lost. The probe has the same session sequence. If the command was applied, the probe
+   * counts as its repetition, and returns its version. Otherwise the probe's condition fails, which
+   * uses up the sequence, so that no leader takes the command later.
    */
   public RowCommand.Write probe() {
     Mutation first = mutations(shares.firstKey()).get(0);

@@ -16,10 +16,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The changes of a batch that failed regions wrote to rows which this region has inherited. Apply
- * knows no homes, so the leader finds them in its directory.
+ * Names the changes of a replicated batch that may be late writes: those that a failed region wrote
+ * to rows which this region has inherited. Apply knows no homes, so the leader finds them in its
+ * directory, and logs them with the batch. {@link LateRows} then handles them.
  *
- * @param homeVersion that of the directory; 0 if the leader did not look
+ * @param homeVersion the home version of the leader's directory; 0 if the leader did not look
  * @param candidates ascending by sequence
  */
 public record LateChanges(int homeVersion, List<Candidate> candidates) {
@@ -33,11 +34,13 @@ public record LateChanges(int homeVersion, List<Candidate> candidates) {
           Duration.ofMillis(50));
 
   /**
-   * A change that is late, unless the partition has had its version.
+   * A change that is late, unless the partition has received its version before.
    *
-   * @param lostAt the home version at which its writer lost the row
+   * @param sequence the change's sequence in the batch
+   * @param lostAt the home version at which the change's writer lost the row
    * @param epoch the row's home epoch if this region is its home; {@link #PASSED_ON} otherwise
-   * @param awaited the freezes of other former homes without which the row is not served here
+   * @param awaited the row's other former homes, each with the home version whose freeze must have
+   * arrived before this region serves the row
    */
   public record Candidate(
       long sequence, int lostAt, int epoch, SortedMap<Origin, Integer> awaited) {
@@ -54,8 +57,12 @@ public record LateChanges(int homeVersion, List<Candidate> candidates) {
   }
 
   /**
-   * Refuses changes that an older directory has classified, because it can miss late ones. Also
-   * refuses late changes before the freeze: until then, other leaders may apply their successors.
+   * Refuses the batch if the leader's directory and the log's last freeze don't agree on a
+   * failover.
+   *
+   * <p>A directory that is older than a freeze with failovers can have missed late changes. And a
+   * batch with candidates must wait for the freeze of its home version, because until then other
+   * leaders may apply later changes of the same rows as ordinary ones.
    */
   Optional<Refusal> check(Freeze frozen) {
     boolean isValid =

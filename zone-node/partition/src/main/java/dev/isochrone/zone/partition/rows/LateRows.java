@@ -26,12 +26,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Turns the late changes of one batch into conflict records, and rewrites their rows, so that they
- * win in regions that have applied the late versions. Doing that twice changes nothing. Only the
- * apply thread may use it.
+ * Handles the late writes in one replicated batch. Doing that twice changes nothing. Only the apply
+ * thread may use it.
+ *
+ * <p>Suppose that us-east has failed over to this region, and one of its last writes arrives now.
+ * Readers here may have missed that write already, so it must not become the row. Instead, it
+ * becomes a conflict record. If its version is greater than that of the stored row, this class also
+ * <b>rewrites</b> the row: it writes the stored content again, or a tombstone if there is none, as
+ * a new version with this region's home epoch. That version wins in the regions that have applied
+ * the late write.
  */
 final class LateRows {
-  /** Small changes can rewrite large rows. Part of the log's format: all replicas must agree. */
+  /**
+   * One command stops after it has rewritten this much, because small changes can rewrite large
+   * rows. The limit is part of the log's format: all replicas must agree.
+   */
   private static final long REWRITTEN_BYTES_MAX = 4L << 20;
 
   private final RowChangeSet changes;
@@ -54,9 +63,10 @@ final class LateRows {
   }
 
   /**
-   * Adds the late ones among these changes of the command to the change set.
+   * Adds the conflict records and rewrites for the late ones among these changes to the change set.
    *
-   * @return the other changes; empty if the rows are too large, and only some were added
+   * @return the changes that are not late, for the caller to apply; empty if the limit of rewritten
+   * bytes was reached before all changes were examined
    */
   Optional<List<Change>> add(RowCommand.Remote remote, List<Change> arrived)
       throws FormatException {
@@ -81,6 +91,12 @@ final class LateRows {
         && rules.forRow(key).filter(rule -> !rule.isDropped()).isPresent();
   }
 
+  /**
+   * Handles a candidate as a late write, and returns whether it is one. It is an ordinary change if
+   * the partition has received its version before, if its epoch is from after the writer lost the
+   * row, if the stored row descends from it, or if it would win while this partition does not serve
+   * the row.
+   */
   private boolean addIfLate(ChangeBatch batch, Change change, Candidate candidate)
       throws FormatException {
     StoredKey key = change.key();
@@ -88,7 +104,9 @@ final class LateRows {
     Version version = late.version();
     Optional<RowVersion> own = changes.newest(key).map(row -> RepeatedVersions.decode(key, row));
     boolean wouldWin = own.isEmpty() || own.get().version().compareTo(version) < 0;
-    // A partition that has had the version has no older row, but may have forgotten a deletion.
+    // A time up to the frontier suggests that the version has arrived before. But then the stored
+    // row can't be older than it, and can be absent only if the version is a deletion that
+    // retention has removed.
     boolean hasHad =
         !version.stamp().at().isAfter(frontier(batch.source().origin(), version.stamp().origin()))
             && (!wouldWin || (own.isEmpty() && late.tombstone()));
@@ -100,6 +118,7 @@ final class LateRows {
     }
     Version winner =
         wouldWin ? rewrite(key, own, late, candidate, batch) : own.orElseThrow().version();
+    // No record is needed if no write was lost, or if the record exists already.
     if (RepeatedVersions.canFailoverLose(late)
         && own.filter(row -> RepeatedVersions.isSameCommit(row, late)).isEmpty()
         && changes.conflict(new ConflictId(key, version.stamp())).isEmpty()) {
@@ -108,7 +127,10 @@ final class LateRows {
     return true;
   }
 
-  /** Whether the row is this version, or replaced it before its writer lost the row. */
+  /**
+   * Whether the stored row has the content of this version, or of a later one from before the
+   * writer lost the row. For a rewrite, the version that it repeats counts.
+   */
   private static boolean isSuccessor(RowVersion row, Version version, Candidate candidate) {
     return (RepeatedVersions.isRewrite(row)
             ? RepeatedVersions.content(row)
@@ -117,6 +139,7 @@ final class LateRows {
         .isPresent();
   }
 
+  /** The time up to which this partition had the writer's versions before this entry. */
   private HlcTimestamp frontier(OriginPartition sender, Origin writer) {
     return sender.origin().equals(writer)
         ? OriginFrontier.ofRows(before, sender)
@@ -125,7 +148,8 @@ final class LateRows {
 
   /**
    * Whether this partition serves the row. If not, it must not rewrite the row, because it may lack
-   * the last write of another former home. Nor has it to: no reader has missed the late version.
+   * the last write of another former home. It also need not, because no reader has missed the late
+   * version.
    */
   private boolean isServed(Candidate candidate) {
     return candidate.epoch() != Candidate.PASSED_ON
@@ -136,6 +160,11 @@ final class LateRows {
                     >= freeze.getValue());
   }
 
+  /**
+   * Writes the stored content again as a new local version, and returns that version. Its context
+   * covers the late version, unless the sender withholds its freeze because its disks may be older
+   * ones.
+   */
   private Version rewrite(
       StoredKey key,
       Optional<RowVersion> own,

@@ -13,16 +13,20 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
 
 /**
- * Finds writes that are lost because a restore of the directory has missed a move or failover. The
- * new home of that move wrote versions with a greater home epoch, which win even over later writes
- * of the restored home. Pure.
+ * Finds writes that are lost because the directory was restored from before a move or failover.
+ * Pure.
+ *
+ * <p>Suppose that a row has moved from eu-west to us-east, and the restored directory names eu-west
+ * as its home again. The versions that us-east wrote have a greater home epoch, so they win even
+ * over later writes of eu-west. These writes need conflict records.
  */
 final class LostMoves {
   private LostMoves() {}
 
   /**
-   * The record of the older of two versions of a row, if the newer one's writer can't have had it.
-   * After a move that was kept, the new home has all versions of older epochs before it writes.
+   * Returns a conflict record for the older of two versions of a row, if the newer one's writer
+   * can't have had it. That can't happen after a move that the directory has kept, because the new
+   * home has all versions of older epochs before it writes.
    *
    * @param named the freeze that the change's batch names
    */
@@ -33,7 +37,8 @@ final class LostMoves {
       Freeze named,
       RoutingRules rules,
       HlcTimestamp now) {
-    // Earlier releases record nothing, and never share a log with a restored directory.
+    // A restore skips many home versions, which shows it. Without one nothing is recorded, as in
+    // earlier releases, which never share a log with a restored directory.
     boolean isRestored =
         rules.freeze().later(named).homeVersion() >= HomeVersions.SKIPPED_BY_RESTORE;
     if (!isRestored || arrived.version().homeEpoch() == stored.version().homeEpoch()) {
@@ -45,11 +50,13 @@ final class LostMoves {
     Stamp won = winner.version().stamp();
     Stamp lost = loser.version().stamp();
     Origin self = rules.identity().self().origin();
-    // After a freeze, the log takes no write with an epoch that a kept move has ended.
+    // This region wrote the loser after a freeze that covers the winner's epoch. If the directory
+    // had kept that move, the log would have refused the write.
     boolean isAfterMove =
         lost.origin().equals(self)
             && lost.at().isAfter(rules.freeze().at())
             && winner.version().homeEpoch() <= rules.freeze().homeVersion();
+    // This region wrote the winner, and the loser arrives only now.
     boolean isNewToWriter =
         hasArrivedLost
             && change.kind() == Change.Kind.ROW

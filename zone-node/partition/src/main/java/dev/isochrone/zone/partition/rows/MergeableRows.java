@@ -18,13 +18,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What {@link MultiMasterRows} does differently under the policy {@code merge}. Pure. */
+/**
+ * What {@link MultiMasterRows} does differently under the policy {@code merge}. Pure.
+ *
+ * <p>A version of such a row is a set of <b>elements</b>: values of fields, each with the stamp of
+ * its write. A write is an <b>edit</b>, which names the fields that it changes. If concurrent
+ * writes set a plain field, the row shows the value with the greatest stamp. The other values stay
+ * in the row, <b>hidden</b>, and get conflict records.
+ */
 final class MergeableRows {
   private MergeableRows() {}
 
   /**
-   * Turns a write whose document is an edit into the version that replaces all stored ones. What
-   * its writer has not read stays in that version.
+   * Applies a write, whose document is an edit, to the stored siblings. Returns the new version,
+   * which replaces all of them, and keeps the elements that the writer has not read. A deletion
+   * replaces only the versions that its context covers, or all if it has no context.
    */
   static Outcome<NewVersion> edit(NewVersion write, Optional<SiblingSet> stored) {
     CausalContext all = stored.map(SiblingSet::context).orElse(CausalContext.EMPTY);
@@ -43,7 +51,10 @@ final class MergeableRows {
     }
   }
 
-  /** The records of the values that one state of a row hides, and another one does not. */
+  /**
+   * Returns conflict records for the values that are hidden in {@code hiding}, but not in {@code
+   * other}. Both are states of the same row.
+   */
   static List<ConflictRecord> findLosses(
       ActiveRule rule, StoredKey key, Optional<SiblingSet> hiding, Optional<SiblingSet> other) {
     return elements(hiding).lostSince(() -> elements(other)).stream()

@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /**
  * Merges local writes and remote changes into rows of multi-master tables, and records which
- * versions of this region were lost.
+ * versions were lost.
  *
  * <p>A version is lost if, in the partition that created it, another version replaces it whose
  * writer had not seen it. Other regions can't judge that, because an overwrite by the same region
@@ -40,6 +40,11 @@ import java.util.Optional;
  * later turns out that a client in another region had read the version before overwriting it, the
  * record is withdrawn: the new version's context then contains the exact timestamp of the old one,
  * which only a read of that version can produce.
+ *
+ * <p>A region can be lost before it has sent its records. So the other regions keep an
+ * <b>undecided</b> record for each of its versions that may be lost. That record is local, and
+ * becomes a real one only if the region is declared lost. Once a region departs, the others record
+ * and withdraw the losses of its versions for it.
  *
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row
@@ -149,10 +154,12 @@ public record MultiMasterRows(
   }
 
   /**
-   * The records of this region's versions that return after its disks went back, and meet a version
-   * whose writer can't have seen them. In a {@code vector} table they are recorded even if they
-   * become siblings: the context of any write after the start covers them.
+   * Returns conflict records for this region's versions that were missing on its older disks, and
+   * now return in a copy. Such a version has lost if it meets a stored version whose writer can't
+   * have seen it. In a {@code vector} table it is recorded even if it becomes a sibling, because
+   * the context of any write after the start on older disks covers it.
    *
+   * @param lost the span of time whose log entries the disks lack
    * @throws FormatException if the copy is damaged
    */
   List<ConflictRecord> findLosers(
@@ -168,12 +175,18 @@ public record MultiMasterRows(
         .toList();
   }
 
+  /**
+   * Whether this region wrote the version in the lost span, and the stored row has replaced it
+   * unseen. That is so if the row has a write of this region from after the start on older disks.
+   * With {@code lww}, it is also so if a newer version wins whose context does not cover this one.
+   */
   private boolean isLoser(Stamp stamp, SiblingSet stored, ActiveRule rule, Lineage.Skipped lost) {
     if (!stamp.origin().equals(self) || !lost.contains(stamp.at())) {
       return false;
     }
     HlcTimestamp seen = stored.context().upTo().getOrDefault(self, HlcTimestamp.MIN);
-    // Only the lost log has issued a time of this region that lies in the gap.
+    // If the context's time lies inside the lost span, its writer has really seen that version,
+    // because only the lost log has issued such times.
     return lost.precedes(seen)
         || (policy(rule) == ConflictPolicy.LWW
             && stamp.at().isAfter(seen)
@@ -198,9 +211,14 @@ public record MultiMasterRows(
   }
 
   /**
-   * Whether a copied version is merged. One that contradicts the stored one must not stop the link;
-   * comparisons report it. One of this region must not lose again: this region has decided before
-   * whether it was lost. Nor does a deletion come back that this region wrote and has removed.
+   * Whether a version of a copied row is merged. These versions are skipped:
+   * <ul>
+   * <li>A version that differs from the stored one with the same stamp. It must not stop the link;
+   * comparisons of copies report it.
+   * <li>With {@code lww}, a version of this region that is not newer than the row. This region has
+   * decided before whether it was lost, so it must not lose again.
+   * <li>With {@code lww}, a deletion that this region wrote and has since removed.
+   * </ul>
    */
   private boolean isTaken(RowVersion version, Optional<SiblingSet> stored, ConflictPolicy policy) {
     Stamp stamp = version.version().stamp();
@@ -212,6 +230,7 @@ public record MultiMasterRows(
     return stored.isEmpty() || version.equals(stored.get().versions().getOrDefault(stamp, version));
   }
 
+  /** Merges versions from another region into the stored row, and updates the conflict records. */
   private Optional<Refusal> row(
       RowChangeSet changes, ActiveRule rule, StoredKey key, SiblingSet remote) {
     Optional<StoredRow> newest = changes.newest(key);
@@ -236,6 +255,11 @@ public record MultiMasterRows(
     return Optional.empty();
   }
 
+  /**
+   * Stores a conflict record from another region. It must have the same loser as a stored record
+   * with its id, except with {@code merge}, where a record grows as further fields of the write
+   * lose.
+   */
   private static Optional<Refusal> applyConflict(
       RowChangeSet changes, ConflictRecord conflictRecord) {
     Optional<ConflictRecord> existing = changes.conflict(conflictRecord.id());
@@ -295,6 +319,7 @@ public record MultiMasterRows(
     }
   }
 
+  /** Records a value that has just become hidden, in a table with the policy {@code merge}. */
   private void onHidden(RowChangeSet changes, ConflictRecord loss) {
     if (loss.id().origin().equals(self)) {
       changes.recordConflict(loss);
@@ -304,8 +329,9 @@ public record MultiMasterRows(
   }
 
   /**
-   * A write has removed a hidden value, which its writer can't have read. The value's region may
-   * get this write before the winner, and would then never see the loss.
+   * Decides the undecided record of a hidden value that a local write has removed, and sends it to
+   * all peers. The writer can't have read that value. The value's own region may get this write
+   * before the one that hid the value, and would then never see the loss.
    */
   private void onHiddenRemoved(RowChangeSet changes, ConflictRecord loss) {
     if (changes.conflict(loss.id()).filter(known -> !known.isDecided()).isPresent()) {
@@ -313,7 +339,10 @@ public record MultiMasterRows(
     }
   }
 
-  /** Whether another region's version is not the row, and the row does not prove it was read. */
+  /**
+   * Whether the version is of another region, is not the row's winner, and the winner's context
+   * does not prove that its writer had read it.
+   */
   private boolean mayBeLost(RowVersion version, MergedRow merged) {
     Stamp stamp = version.version().stamp();
     RowVersion winner = merged.row().newest();
@@ -323,11 +352,12 @@ public record MultiMasterRows(
   }
 
   /**
-   * Keeps another region's version that may be lost: in the conflict log if that region may never
-   * decide, else until it has.
+   * Keeps the record of another region's version that may be lost. It goes into the conflict log if
+   * that region may never decide about it. Otherwise it stays undecided until that region has.
    *
-   * @param isDisplacedRow whether it was the row here, and the winner's writer had not seen it. A
-   *     version that loses as it arrives may have been replaced knowingly before
+   * @param isDisplacedRow whether the version was the row here, and the winner's writer had not
+   * seen it. In contrast, a version that loses as it arrives may have been replaced knowingly
+   * before
    */
   private void keep(RowChangeSet changes, ConflictRecord conflict, boolean isDisplacedRow) {
     Origin origin = conflict.id().origin();

@@ -27,19 +27,23 @@ public record Mutation(
     Effect effect) {
   /** What happens to a row that meets the condition. */
   public enum Effect {
-    /** It is put or deleted. */
+    /** The row is put or deleted. */
     WRITE,
     /**
-     * It is put or deleted, because an update changes its key, or a column that children refer to.
+     * The row is put or deleted, because an update changes its key, or a column that children refer
+     * to.
      */
     KEY_CHANGE,
-    /** It stays as it is. */
+    /** The row stays as it is. */
     CHECK,
-    /** It stays as it is, and must also exist. */
+    /** The row stays as it is, and must also exist. */
     PRESENCE_CHECK,
-    /** The same, but while either is prepared, it excludes only a deletion or a KEY_CHANGE. */
+    /**
+     * Like {@code PRESENCE_CHECK}, but with a weaker lock: in prepared transactions, it conflicts
+     * only with a deletion or a {@code KEY_CHANGE} of the row.
+     */
     KEY_CHECK,
-    /** It is deleted with the cause {@link Cause#ERASURE}. */
+    /** The row is deleted with the cause {@link Cause#ERASURE}. */
     ERASURE
   }
 
@@ -93,7 +97,7 @@ public record Mutation(
   /**
    * The rule version and home epoch that the row's home was derived from.
    *
-   * @param homeVersion that of the directory in which the node found them
+   * @param homeVersion the home version of the directory in which the node found them
    */
   public record RoutedBy(int ruleVersion, int homeEpoch, int homeVersion) {
 

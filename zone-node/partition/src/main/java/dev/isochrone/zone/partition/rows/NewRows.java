@@ -20,9 +20,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds the blocks of new rows in a command. A block is checked as a whole, needs no lookups, and
- * stays together in history and store. Whatever is no block takes the path of single rows. Both
- * ways give the same state, so replicas may judge differently.
+ * The fast path for commands that insert many rows. Within a command, it finds <b>blocks</b>: at
+ * least 64 rows of one table with homes, with ascending keys, of which none has a version yet.
+ *
+ * <p>A block is checked as a whole, needs no lookup for each row, and stays together in history and
+ * store. All other rows are applied one by one. Both ways give the same state, so replicas need not
+ * agree on what is a block.
  *
  * @param areNew whether some ascending keys have no versions
  */
@@ -49,7 +52,10 @@ record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
     return last.tableId() == next.tableId() && last.compareTo(next) < 0;
   }
 
-  /** The rows that some ascending puts create. Empty unless all of them would succeed. */
+  /**
+   * Returns the rows that a part of a write creates, if the part is a block of puts that all
+   * succeed. If the result is empty, the caller applies the mutations one by one.
+   */
   Optional<List<KeyedRow>> ofPuts(
       List<Mutation> part, RowVersion.CauseOf cause, HlcTimestamp at, RowLocks locks) {
     if (part.size() < ROWS_MIN
@@ -79,7 +85,7 @@ record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
         && next.writtenBy().equals(first.writtenBy());
   }
 
-  /** The rows that ascending changes of another region bring. */
+  /** Returns the rows that a part of another region's batch brings; empty unless it is a block. */
   Optional<List<KeyedRow>> ofChanges(List<Change> part) throws FormatException {
     if (part.size() < ROWS_MIN
         || !part.stream()

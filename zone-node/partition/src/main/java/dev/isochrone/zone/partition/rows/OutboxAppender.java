@@ -36,13 +36,16 @@ public final class OutboxAppender {
     return last;
   }
 
-  /** Begins an entry with this closed timestamp. */
+  /**
+   * Begins an entry with this closed timestamp, which is also its resolved timestamp until {@code
+   * resolveAtMost} lowers that.
+   */
   public void beginEntry(HlcTimestamp closed) {
     this.closed = closed;
     this.resolved = closed;
   }
 
-  /** Keeps the entry from resolving a later time than this one. */
+  /** Lowers the resolved timestamp of the entry's changes to at most this time. */
   public void resolveAtMost(HlcTimestamp time) {
     resolved = resolved.min(time);
   }
@@ -54,12 +57,15 @@ public final class OutboxAppender {
     store.conflicts().counters().record(appended);
   }
 
-  /** Adds a change that another partition has made and counted. */
+  /**
+   * Adds a change that a split or merge brings. The partition that made it has counted it for the
+   * statistics of conflicts.
+   */
   public void appendInherited(LongFunction<Change> change) {
     entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ false));
   }
 
-  /** Adds a change that only peers lack that get a copy of all rows. */
+  /** Adds a change that is only for the peers that are getting a copy of all rows. */
   public void appendCopy(LongFunction<Change> change) {
     entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ true));
   }

@@ -75,7 +75,8 @@ public final class PartitionRows {
   }
 
   /**
-   * Also keeps what it reads for a prepare with so many mutations. The commit then reads no file.
+   * Returns a lookup that keeps the rows which it reads for a prepare with so many mutations. The
+   * commit uses the same lookup, and then reads no file.
    */
   public Lookup keepingLookup(int mutations) {
     KeptRows kept = store.keepRows(mutations * KEPT_BYTES_PER_ROW_MAX);
@@ -99,7 +100,10 @@ public final class PartitionRows {
     return isDetached(key) ? List.of() : conflicts(store, key);
   }
 
-  /** The same for any thread. */
+  /**
+   * Like {@code conflicts(StoredKey)}, but any thread may call it, and it also finds the records of
+   * detached tables.
+   */
   public static List<ConflictRecord> conflicts(PartitionStore store, StoredKey key) {
     List<ConflictRecord> found = new ArrayList<>();
     Optional<ConflictId> after = Optional.of(new ConflictId(key, BEFORE_ALL));
@@ -125,7 +129,7 @@ public final class PartitionRows {
     }
   }
 
-  /** Takes the versions that changes replace. */
+  /** The log that keeps the replaced versions for reads of the past. */
   public HistoryLog history() {
     return store.historyLog();
   }
@@ -216,7 +220,10 @@ public final class PartitionRows {
     return detached.get(key.tableId());
   }
 
-  /** Takes a detached table out of the digest. The next flush finds its rule, and removes it. */
+  /**
+   * Takes a detached table out of the digest. The next flush sees that the table's rule is marked
+   * as cleared, and removes its rows.
+   */
   public void clear(int tableId, Digest ofTable) {
     digest = digest.minus(ofTable);
     for (RowObserver observer : observers) {

@@ -15,8 +15,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Versions of rows with a home that repeat the content of an earlier version, their <b>source</b>.
- * An heir <b>rewrites</b> its row over a late version, and an operator <b>replays</b> a late one.
+ * Encodes and reads the causes of versions that repeat the content of an earlier version, their
+ * <b>source</b>. Only rows with a home have such versions. There are two kinds:
+ * <ul>
+ * <li>A <b>rewrite</b> (cause {@code RE_HOME}): after a failover, the heir writes a row again, so
+ * that it wins over a late write.
+ * <li>A <b>replay</b> (cause {@code OPERATOR}): an operator writes a lost version again.
+ * </ul>
+ *
+ * <p>The id of the cause begins with the source's version. It is empty if there was no row to
+ * repeat.
  */
 public final class RepeatedVersions {
   private static final int VERSION_BYTES = 16;
@@ -24,8 +32,9 @@ public final class RepeatedVersions {
   private RepeatedVersions() {}
 
   /**
-   * The cause of a rewrite; without a source if the heir had no row. If a patch has written the
-   * content, the id ends with that time, because the patch may not be published yet.
+   * The cause of a rewrite; without a source if the heir had no row. If the patch of a staged
+   * commit has written the content, the time of that write follows the source in the id, because
+   * the patch may not be published yet.
    */
   static RowVersion.CauseOf rewriteOf(Optional<RowVersion> source) {
     ByteWriter id = new ByteWriter();
@@ -49,7 +58,10 @@ public final class RepeatedVersions {
     return row.cause().cause() == Cause.RE_HOME;
   }
 
-  /** False for a rewrite, which no client wrote, and for a patch, which the heir applies again. */
+  /**
+   * Whether a failover can lose this version, so that it needs a conflict record. False for a
+   * rewrite, which no client wrote, and for the write of a patch, which the heir applies again.
+   */
   static boolean canFailoverLose(RowVersion row) {
     return !isRewrite(row) && row.cause().cause() != Cause.PATCH;
   }
@@ -85,8 +97,9 @@ public final class RepeatedVersions {
   }
 
   /**
-   * Whether the row's content is from before a lost version. That includes an earlier commit over
-   * regions that an heir has completed during a cut.
+   * Whether the row's content is older than a lost version, so that a replay would replace no newer
+   * write. A row that an heir has completed during a cut has a newer stamp, but also counts if its
+   * transaction committed before the lost version.
    */
   public static boolean precedes(RowVersion row, RowVersion lost, List<Cut> cuts) {
     return content(row).filter(source -> source.compareTo(lost.version()) >= 0).isEmpty()

@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A version that an heir writes for the cut of a failover, or to correct a late write that another
- * region has applied. Its mutation has the condition that the row has not changed since the leader
- * read it.
+ * A write by which an heir repairs an inherited row after a failover. It undoes the versions after
+ * the cut ({@code undo}), completes a committed transaction ({@code redo}), or replaces a late
+ * write that another region has applied ({@code over}).
+ *
+ * <p>Its mutation has the condition that the row has not changed since the leader read it.
  */
 public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**
-   * Takes a row back from its newest version.
+   * Writes the content of an earlier version over a row's newest version.
    *
    * @param kept the version to return to; empty if there was no row
    */
@@ -57,7 +59,10 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
         RepeatedVersions.rewriteOf(source));
   }
 
-  /** Completes a write of a committed transaction; empty if the row has it, or a later one. */
+  /**
+   * Completes a write of a committed transaction; empty if the row already has that write, or a
+   * later one.
+   */
   public static Optional<Rewrite> redo(
       Mutation write,
       TransactionId id,

@@ -28,12 +28,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The routing rules and partition identity that apply checks writes against.
+ * The parts of a partition's state that apply consults for writes and replicated changes. Above
+ * all, it checks that a write was routed by the table's current rule and home version.
  *
+ * @param rules the routing rule of each table, by table id
  * @param peers the other regions, also removed ones, whose siblings stay in rows
- * @param freeze the last one in the log
- * @param received has the cursors before the present entry
- * @param unverified the gaps at starts of the log that some peer has not been compared with
+ * @param freeze the last freeze in the log
+ * @param received the metadata before the present entry, for its cursors
+ * @param unverified the spans of time that the log has skipped at starts, and that some peer has
+ * not been compared with. While there are any, the disks may be older ones
  */
 public record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
@@ -117,14 +120,15 @@ public record RoutingRules(
     int routedRule = mutation.routedBy().ruleVersion();
     int homeVersionMin =
         Math.max(rule.relocatedAt(), rule.locality().isHomed() ? freeze.homeVersion() : 0);
-    // A row must follow its rule in the log, or the link of a leader with an older directory would
-    // not know its holders.
+    // A relocation's rule must be in the log before the rows that it routes. Otherwise the link of
+    // a leader with an older directory would not know the holders of these rows.
     boolean isAheadOfLog =
         HomeVersions.isOfRelocation(routedRule) && routedRule > rule.ruleVersion();
     if (mutation.routedBy().homeVersion() < homeVersionMin || isAheadOfLog) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     }
-    // After a restore of the directory, the log can have a later rule for good.
+    // Once a table was relocated, the rule versions need not be equal: after a restore of the
+    // directory, the log can have a later rule for good.
     boolean isCurrent =
         (rule.ruleVersion() == routedRule || rule.relocatedAt() > 0)
             && isValidEpoch(rule, mutation.routedBy());
@@ -136,7 +140,10 @@ public record RoutingRules(
                 "the request was routed by an outdated rule; refresh the directory"));
   }
 
-  /** Rows that have moved here, or that a departed region has left, can have a later epoch. */
+  /**
+   * Whether a write may have its home epoch. Usually that is the epoch of the table's rule. Rows
+   * that have moved here, or that a departed region has left, can have a later one.
+   */
   private boolean isValidEpoch(ActiveRule rule, Mutation.RoutedBy routedBy) {
     int epoch = routedBy.homeEpoch();
     return epoch == rule.homeEpoch()

@@ -35,9 +35,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the row changes of writes and of replicated batches, each as a whole. {@code
- * MultiMasterRows} handles tables that every region writes; the other rows have one home region.
- * Only the apply thread may use it.
+ * Turns writes, commits and replicated batches into new versions of rows and conflict records. Only
+ * the apply thread may use it.
+ *
+ * <p>Most methods check their rows one by one, collect the effects in a {@link RowChangeSet}, and
+ * apply that set at the end. So a refused command changes nothing, unless its method says
+ * otherwise. {@link NewRows} is a faster path for many new rows. {@code MultiMasterRows} handles
+ * the tables that every region writes; the other rows have one home region.
  */
 public record RowApplier(
     PartitionRows rows, OutboxAppender outbox, RowLocks locks, RowEvents events) {
@@ -79,7 +83,8 @@ public record RowApplier(
       return fillMultiMaster(bulk.block(), rules, at);
     }
     List<Mutation> block = Lists.newArrayList(bulk.block());
-    // A cut needs the history of hidden tables, too.
+    // No reader needs the history of a hidden table, but the cut of a failover does. So the history
+    // is left out only in a cluster without other regions.
     boolean hasPeers = rules.hasPeers();
     boolean keepsHistory = hasPeers || !bulk.isHidden();
     if (!keepsHistory) {
@@ -121,7 +126,10 @@ public record RowApplier(
     outbox.append(sequence -> new Change(sequence, key, row.record()));
   }
 
-  /** Skips the rows that exist, so that a repeated block adds nothing to their counters. */
+  /**
+   * Writes a block into a multi-master table. It skips the rows that exist, so that a repeated
+   * block adds nothing to their counters.
+   */
   private ApplyResult fillMultiMaster(RowBlock block, RoutingRules rules, HlcTimestamp at) {
     for (Mutation row : block) {
       if (rows.newest(row.key()).isEmpty()
@@ -143,7 +151,7 @@ public record RowApplier(
       return ApplyResult.Acknowledged.NOTED;
     }
     ConflictRecord conflict = found.get();
-    // A version that is written already leaves its row alone, like a dropped one.
+    // If a transaction has replayed the version already, the row stays as it is, as for DROP.
     Settlement ofRow = settle.isWritten() ? Settlement.DROP : settlement;
     Mutation replay = SettlementRules.replay(conflict, settle.routedBy());
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
@@ -171,6 +179,10 @@ public record RowApplier(
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Checks one mutation of a write, and adds its new version to the change set. Returns the refusal
+   * if the mutation may not be applied, or its condition fails.
+   */
   private Optional<ApplyResult.Refused> addMutation(
       RowChangeSet changes,
       RowCommand.Write write,
@@ -253,9 +265,12 @@ public record RowApplier(
   }
 
   /**
-   * Writes the rows of mutations that were validated and locked. Locks don't stop other regions, so
-   * a row can have got a version since. The write loses against an heir's version, and is recorded.
-   * It is dropped if a restore has brought the row as it was after this very write.
+   * Writes the rows of mutations that were validated and locked.
+   *
+   * <p>Locks don't stop changes from other regions, so a row can have got a version since the
+   * validation. If that is an heir's version with a greater home epoch, the write loses, and gets a
+   * conflict record. If a restore has brought the row as it was after this very write, the write is
+   * dropped.
    */
   public void writeValidated(
       List<Mutation> mutations,
@@ -304,7 +319,10 @@ public record RowApplier(
   }
 
   /**
-   * Writes rows for a cut, and records the versions that it takes back or completes; all or none.
+   * Applies an heir's repairs of rows after a failover; all or none.
+   *
+   * @param lost the versions that the rewrites take back, which get conflict records
+   * @param receipts mark the writes that the rewrites complete; see {@link CompletedWrites}
    */
   public ApplyResult revert(
       List<Rewrite> rewrites,
@@ -329,7 +347,10 @@ public record RowApplier(
     return new ApplyResult.At(at);
   }
 
-  /** Returns false if the partition lacks the row that has replaced one of the versions. */
+  /**
+   * Adds a conflict record in this state for each version that needs one and has none. Returns
+   * false if a version's row is not in this partition, or has no newer version.
+   */
   private static boolean addRecords(
       RowChangeSet changes,
       List<KeyedRow> versions,
@@ -353,7 +374,10 @@ public record RowApplier(
     return true;
   }
 
-  /** An heir rewrites a row with the same content when a late change arrives. */
+  /**
+   * Whether the row still has the content that it had before the version {@code since}. A rewrite
+   * does not count as a change: an heir writes the same content again when a late change arrives.
+   */
   private static boolean isUnchanged(StoredKey key, StoredRow newest, Version since) {
     return newest.version().compareTo(since) < 0
         || RepeatedVersions.isRewrite(RepeatedVersions.decode(key, newest));
@@ -413,6 +437,8 @@ public record RowApplier(
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     boolean isPartOfCopy = batch.interval().isPartOfCopy();
+    // The first copy of all rows from a region that is older than this one, as after this region
+    // has joined. For multi-master tables, only that copy is treated as one below.
     boolean isFirstCopy =
         isPartOfCopy
             && sender.compareTo(rules.identity().self().origin()) < 0
@@ -439,11 +465,15 @@ public record RowApplier(
   }
 
   /**
-   * Ends the history of a table where a copy of rows may have skipped versions. A copy brings only
-   * a row's newest version. If this replica lacked that version, it may lack earlier ones too. A
-   * region that is new to a relocated row can have got the newest version as a change, but none
-   * before it. The history of a multi-master table is that of this region's copy, so it only must
-   * not show the time when that copy was incomplete.
+   * Ends the history of a table at a copied row, if this replica may lack earlier versions of that
+   * row. Reads of the past would otherwise be wrong.
+   *
+   * <p>A copy brings only a row's newest version. If this replica lacked that version, it may lack
+   * earlier ones too. A region that is new to a relocated row can have got the newest version as a
+   * change, but none before it.
+   *
+   * <p>The history of a multi-master table is that of this region's copy. It only must not show the
+   * time when that copy was incomplete.
    *
    * <p>A version that a survivor relays for a lost region ends no history. Some partition of each
    * survivor is behind after such a loss, so that would end all feeds.
@@ -480,7 +510,12 @@ public record RowApplier(
     return rules.forRow(change.key()).flatMap(ActiveRule::policy).isPresent();
   }
 
-  /** Merges copies of rows and conflict records as if a link had brought them; all or none. */
+  /**
+   * Recovers from older disks: merges copies of rows and conflict records from another region as if
+   * a link had brought them; all or none.
+   *
+   * @param lost the span of time whose log entries the disks lack
+   */
   public ApplyResult restore(
       List<Change> copies, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at) {
     Origin self = rules.identity().self().origin();
@@ -508,8 +543,9 @@ public record RowApplier(
   }
 
   /**
-   * A partition with older disks that reaches no peer takes writes. Such a write and the lost
-   * version of its row did not know of each other, so this returns the records of the losers.
+   * Returns the conflict records that a restored copy causes. A partition with older disks takes
+   * writes if it reaches no peer. Such a write and the lost version of its row did not know of each
+   * other, so one of the two has lost.
    */
   private List<ConflictRecord> findLosers(
       RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
@@ -523,6 +559,11 @@ public record RowApplier(
         : findRival(changes, copy, lost, rules, at).stream().toList();
   }
 
+  /**
+   * Does the work of {@code findLosers} for a row with a home. There is a conflict only if this
+   * region has written the row since its start on older disks. That write loses against a greater
+   * returned version; a lesser returned version loses if it is from the lost span.
+   */
   private static Optional<ConflictRecord> findRival(
       RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
       throws FormatException {
@@ -571,6 +612,12 @@ public record RowApplier(
         : addHomedChange(changes, sender, named, change, rules, at);
   }
 
+  /**
+   * Adds another region's change of a row with a home. The greater version becomes the row, and a
+   * lesser one only goes into the history. If the two versions show that a failover, a restored
+   * directory or older disks have lost one of them, that one gets a conflict record. The only
+   * conflict records that such rows accept from other regions are those of late writes.
+   */
   private static Optional<Refusal> addHomedChange(
       RowChangeSet changes,
       Origin sender,
@@ -618,7 +665,10 @@ public record RowApplier(
     return Optional.empty();
   }
 
-  /** This region may have applied the late version, which never was the row at the heir. */
+  /**
+   * Tells the history of a late write, unless this region wrote the winner. This region may have
+   * applied the late version, which never was the row at the heir.
+   */
   private static void noteLateVersion(
       RowChangeSet changes, ConflictRecord late, RoutingRules rules, HlcTimestamp at) {
     if (!late.isWithdrawnLate()

@@ -20,11 +20,12 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blind puts and deletions of rows that share their table and home, ascending by key. They stay
- * encoded until they are applied, so the collector has one array to copy while a block waits.
+ * The rows of a bulk write: puts and deletions without conditions, of rows that share their table
+ * and home, ascending by key. They stay encoded until they are applied, so the garbage collector
+ * has only one array to copy while a block waits.
  *
- * @param deflated the same rows, for calls and logs; empty if these get them plain. The JDK's
- *     compression needs no library that a replica could fail to load
+ * @param deflated the same rows compressed, for calls and logs; empty if calls and logs get them
+ * plain. The JDK's compression needs no library that a replica could fail to load
  */
 public record RowBlock(
     Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenBy, Bytes rows, Bytes deflated)
@@ -32,7 +33,10 @@ public record RowBlock(
   /** Precedes deflated rows. Plain ones begin with the length of a key. */
   private static final int DEFLATED = 0;
 
-  /** Above the largest block: one that a row of the greatest size has ended. */
+  /**
+   * The limit for inflating a block. It is above the largest possible block, which ends with a row
+   * of the greatest size.
+   */
   private static final int BYTES_MAX = 2 << 20;
 
   /** A row with its encoded document, which is empty for a deletion. */
@@ -103,7 +107,10 @@ public record RowBlock(
   private final class Decoder extends AbstractIterator<Mutation> {
     private final ByteReader in = new ByteReader(rows);
 
-    /** The entries of most indexes all have the same document. */
+    /**
+     * The previous row's document, which is reused if the next one is equal. The entries of most
+     * indexes all have the same document.
+     */
     private Optional<Bytes> document = Optional.empty();
 
     @Override

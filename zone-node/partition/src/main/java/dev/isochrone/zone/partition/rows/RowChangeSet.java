@@ -29,6 +29,7 @@ public final class RowChangeSet {
   /** A changed row and the row that it replaces in the store. */
   private record RowChange(StoredRow row, Optional<StoredRow> replaced, RowObserver.Cause cause) {}
 
+  /** New rows with ascending keys; see {@link NewRows}. */
   private record Block(List<KeyedRow> rows, RowObserver.Cause cause) {
     Optional<StoredRow> find(StoredKey key) {
       int position =
@@ -64,7 +65,10 @@ public final class RowChangeSet {
 
   private final List<KeyedRow> erasures = new ArrayList<>();
 
-  /** Also has the versions that later changes of this set replace. */
+  /**
+   * The changes of the history, in order. They include versions that later changes of this set
+   * replace.
+   */
   private final List<Consumer<HistoryLog>> historyChanges = new ArrayList<>(2);
 
   /**
@@ -107,7 +111,9 @@ public final class RowChangeSet {
         each -> appendToOutbox(sequence -> new Change(sequence, each.key(), each.row().record())));
   }
 
-  /** The same for rows that another region has sent. */
+  /**
+   * Like {@code putLocalBlock}, for rows that another region has sent. Peers don't receive them.
+   */
   void putRemoteBlock(List<KeyedRow> fresh) {
     addBlock(fresh, RowObserver.Cause.REPLICATION);
     fresh.forEach(each -> noteErasure(each.key(), each.row()));
@@ -153,7 +159,10 @@ public final class RowChangeSet {
     noteErasure(key, row);
   }
 
-  /** Notes that this region does not know all that happened to the row up to a time. */
+  /**
+   * Ends the history of the row's table up to a time, because this region does not know all that
+   * happened to the row until then.
+   */
   void skipHistory(StoredKey key, HlcTimestamp upTo) {
     historyChanges.add(history -> history.raiseFloor(key.tableId(), upTo));
   }
@@ -185,8 +194,8 @@ public final class RowChangeSet {
   }
 
   /**
-   * Puts a record that need not be of this region's version, unless an heir has completed that
-   * write. Peers receive it as it is.
+   * Stores a conflict record, which may be of any region's version, and sends it to the peers as it
+   * is. Does nothing if an heir has completed that write; see {@link CompletedWrites}.
    */
   void shareConflict(ConflictRecord conflict) {
     if (!new CompletedWrites(rows).refutes(conflict)) {
@@ -231,6 +240,7 @@ public final class RowChangeSet {
     erasures.forEach(this::removeConflicts);
   }
 
+  /** Removes the conflict records that have versions of an erased row from before the erasure. */
   private void removeConflicts(KeyedRow erasure) {
     for (ConflictRecord conflict : rows.conflicts(erasure.key())) {
       if (conflict.loser().version().compareTo(erasure.row().version()) < 0) {

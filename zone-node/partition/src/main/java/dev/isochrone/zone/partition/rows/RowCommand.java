@@ -147,8 +147,9 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Writes the rows of a block under one stamp, up to the first one that is refused. The sender
-   * then repeats them all. It needs {@code STAGED_COMMITS}.
+   * Writes the rows of a block under one stamp, up to the first one that is refused. After a
+   * refusal, the sender repeats the whole block. It needs the format feature {@code
+   * STAGED_COMMITS}.
    *
    * @param isHidden whether no reader can see the table yet
    * @param isPatch whether the versions name a patch as their cause; needs {@code EXACT_LOSSES}
@@ -242,8 +243,8 @@ public sealed interface RowCommand extends Command
   /**
    * Applies changes of a partition in another region.
    *
-   * @param layoutVersion of the layout by which the batch was split into parts; 0 is as good, as
-   *     long as no partition has merged
+   * @param layoutVersion the version of this region's layout by which the batch was split into
+   * parts. It may be 0 as long as no partition has merged
    */
   record Remote(ChangeBatch batch, LateChanges late, long layoutVersion) implements RowCommand {
 

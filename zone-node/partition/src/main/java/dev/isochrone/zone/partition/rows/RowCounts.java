@@ -17,7 +17,10 @@ public final class RowCounts implements RowObserver {
 
   private SharedMap<RowCountKey, Long> counts;
 
-  /** What the counts lack. An entry may have many rows of one table. */
+  /**
+   * The changes since the last call of {@code counts()}. They are summed here first, because a log
+   * entry may have many rows of one table.
+   */
   private final Map<RowCountKey, AtomicLong> changes = new TreeMap<>();
 
   public RowCounts(SortedMap<RowCountKey, Long> stored) {

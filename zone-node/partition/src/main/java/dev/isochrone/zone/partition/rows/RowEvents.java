@@ -12,9 +12,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * When commits have done what the versions of a row don't show: checked it, or given it another
- * key. The times are upper bounds, and cover only what this replica has applied since it got the
- * row. Apply must not read them. Thread-safe.
+ * Remembers in memory when commits have done things that the versions of a row don't show.
+ * Thread-safe.
+ * <ul>
+ * <li>{@link #checkedAt}: a commit has checked the row, as the insert of a child checks its parent.
+ * A transaction that deletes the parent asks, to learn whether it may have missed a child.
+ * <li>{@code keyChangedAt}: an update has given the row another key. A statement that may have lost
+ * sight of that row runs again.
+ * <li>{@link #writtenAt}: a commit has written any row of a table. The holder of a table lock asks
+ * for that.
+ * </ul>
+ *
+ * <p>The times are upper bounds, and cover only what this replica has applied since it got the row.
+ * Replicas differ in them, so apply must not read them.
  */
 public final class RowEvents {
   private static final int KEY_CHANGES_MAX = 1_024;
@@ -23,9 +33,15 @@ public final class RowEvents {
   /** By the hashes of the former keys, the oldest first. */
   @GuardedBy("this") private final Map<Integer, HlcTimestamp> keyChanges = new LinkedHashMap<>();
 
+  /**
+   * The latest time that was evicted from {@code keyChanges}. It is the answer for all other keys.
+   */
   @GuardedBy("this") private HlcTimestamp forgottenKeyChange = HlcTimestamp.MIN;
 
-  /** Checks are frequent, so only watched rows have times of their own. */
+  /**
+   * The last check of each watched row. Checks are frequent, so all other rows share {@code
+   * lastCheck}.
+   */
   private final Map<StoredKey, HlcTimestamp> watched = new ConcurrentHashMap<>();
 
   private final Map<Integer, HlcTimestamp> tableWrites = new ConcurrentHashMap<>();
@@ -43,7 +59,7 @@ public final class RowEvents {
     }
   }
 
-  /** Call it before readers can see the mutation. */
+  /** Notes a check or a change of a key. Call it before readers can see the mutation. */
   void onCommit(Mutation mutation, HlcTimestamp at) {
 
     if (mutation.effect() == Mutation.Effect.KEY_CHANGE) {
@@ -86,7 +102,8 @@ public final class RowEvents {
   }
 
   /**
-   * Call it regularly. With many watched rows most calls do nothing, which bounds their mean cost.
+   * Stops watching the rows that are no longer needed. Call it regularly. With many watched rows,
+   * most calls do nothing, so that a call examines about 1,000 rows on average.
    */
   public void watchOnly(Predicate<StoredKey> isNeeded) {
     if (sweepCredit.addAndGet(WATCHED_PER_SWEEP) >= watched.size()) {

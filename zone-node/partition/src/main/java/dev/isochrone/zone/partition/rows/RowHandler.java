@@ -112,6 +112,7 @@ public final class RowHandler {
     if (outdated.isPresent()) {
       return new ApplyResult.Refused(outdated.get());
     }
+    // After a gap nothing is applied, and the answer tells the sender where this partition is.
     if (!takesChangesOf(origin.origin()) || batch.interval().from() > cursor.sequence()) {
       return new ApplyResult.Received(cursor);
     }
@@ -132,7 +133,10 @@ public final class RowHandler {
     return new ApplyResult.Received(reached);
   }
 
-  /** The leader reads the result from the cursors. */
+  /**
+   * Moves the cursors, unless the command is outdated. The answer is the same either way; the
+   * leader reads the result from the cursors.
+   */
   ApplyResult advance(AdvanceCursors command) {
     if (takesChangesOf(command.origin())
         && !state.departures().isSealed(command.origin())
@@ -146,12 +150,17 @@ public final class RowHandler {
     return state.identity().isPresent() && !state.identity().get().self().origin().equals(origin);
   }
 
+  /** Whether a merge may have brought slots that a batch split by this layout leaves out. */
   private boolean hasTakenSlotsSince(long layoutVersion) {
     return !state.split().merged().isEmpty()
         && layoutVersion < state.identity().orElseThrow().layoutVersion();
   }
 
-  /** Comes before the session: a child answers repeated writes of its rows, too. */
+  /**
+   * Refuses a write if the partition has given the row away, has not begun, or has lost changes on
+   * older disks. This comes before the check of the session, because after a split the child also
+   * answers the repeated writes of its rows.
+   */
   private Optional<ApplyResult> checkWritable(StoredKey row) {
     if (state.split().hasHappened() && !state.identity().orElseThrow().contains(row)) {
       return Optional.of(new ApplyResult.Refused(OwnSlots.SPLITTING));
@@ -201,8 +210,9 @@ public final class RowHandler {
   }
 
   /**
-   * Refuses a part of a batch whose sender has merged, or that was made before this partition took
-   * more slots: it would move the cursor past their changes.
+   * Refuses a part of a batch if its sender has since merged into another partition. Also refuses a
+   * part that was made before this partition took more slots, because it would move the cursor past
+   * the changes of these slots.
    */
   private Optional<Refusal> checkPart(RowCommand.Remote part, Cursor cursor) {
     if (cursor.isMerged()) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Decides whether a lost version may be replayed or dropped. Pure. */
+/**
+ * Decides whether an operator may <b>settle</b> a conflict record, that is, write its lost version
+ * again or drop it. Pure.
+ */
 final class SettlementRules {
   private SettlementRules() {}
 
@@ -54,7 +57,11 @@ final class SettlementRules {
             "the row has changed since this version was lost; overwrite it, or drop the conflict");
   }
 
-  /** A late version may replace what was there before it, also if that is a replayed one. */
+  /**
+   * Whether the row has no write from after the loss, which a replay would replace. For a late
+   * write, the row's content must be older than the lost version; a replayed row counts with the
+   * age of its source. For a loser in a multi-master table, the row must still be the winner.
+   */
   private static boolean isUnchanged(ConflictRecord conflict, StoredRow row) {
     if (isMergeable(conflict) && !conflict.loser().tombstone()) {
       // A lost value stays hidden in the row until its field is written again.

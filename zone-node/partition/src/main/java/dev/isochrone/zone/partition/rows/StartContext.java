@@ -14,15 +14,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The context of a version that a home writes while its start is unverified, and its disks may
- * therefore be older ones. The context has the time of the row as the disks had it. If such a
- * version meets a lost one in another region, the context shows that its writer had not seen the
- * lost one. Pure.
+ * Builds and reads the causal context of a version that a home writes while its start is
+ * <b>unverified</b>: it has not yet heard from all peers that its disks are its newest. Pure.
+ *
+ * <p>The context has the time of the row as the disks had it at the start. Suppose that the disks
+ * have the version of 10:00, but lack that of 11:00, and the home writes the row at 12:00. A region
+ * that has the version of 11:00 sees 10:00 in the new context, and so knows that the writer had not
+ * seen 11:00.
  */
 final class StartContext {
   private StartContext() {}
 
-  /** The context of a new version of a row with a home; empty without unverified gaps. */
+  /**
+   * The context of a new version of a row with a home; empty without unverified gaps. If the
+   * replaced version has such a context, its time is passed on. If there is no row, the time is the
+   * start of the earliest gap.
+   */
   static CausalContext of(
       StoredKey key, Origin self, Optional<StoredRow> replaced, List<Gap> unverified) {
     if (unverified.isEmpty()) {
@@ -39,7 +46,10 @@ final class StartContext {
     return CausalContext.EMPTY.with(new Stamp(onDisks, self));
   }
 
-  /** The record of the older of two versions of one home, if the newer one's disks may lack it. */
+  /**
+   * Compares two versions of a row that one home wrote. Returns a conflict record for the older one
+   * if the newer one was written on disks that may lack it.
+   */
   static Optional<ConflictRecord> findLoss(
       Change change, Origin sender, StoredRow one, StoredRow other, HlcTimestamp now) {
     Origin home = one.version().stamp().origin();
@@ -52,8 +62,9 @@ final class StartContext {
     boolean isFirstNewer = one.version().compareTo(other.version()) > 0;
     RowVersion winner = RepeatedVersions.decode(key, isFirstNewer ? one : other);
     RowVersion loser = RepeatedVersions.decode(key, isFirstNewer ? other : one);
-    // Versions with the same time descend from each other, unless the disks went back between
-    // them. The home records such a loss before it sends a copy; other regions can't tell.
+    // If both contexts have the same time, one version descends from the other, unless the disks
+    // went back between them. The home records such a loss itself before it sends a copy. A copy
+    // from another region doesn't tell, so the older version is then recorded.
     return onDisks(winner, home)
         .filter(time -> loser.version().stamp().at().isAfter(time))
         .filter(time -> !sender.equals(home) || !onDisks(loser, home).equals(Optional.of(time)))
@@ -61,6 +72,7 @@ final class StartContext {
         .map(time -> ConflictRecord.late(key, loser, winner.version(), now));
   }
 
+  /** The time that {@code of} has put into the context of a version of this home, if any. */
   private static Optional<HlcTimestamp> onDisks(RowVersion row, Origin home) {
     return row.version().stamp().origin().equals(home)
         ? Optional.ofNullable(row.context().upTo().get(home))

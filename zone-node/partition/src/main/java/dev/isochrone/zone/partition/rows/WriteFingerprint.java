@@ -7,8 +7,8 @@ import dev.isochrone.model.row.RecordCodec;
 
 /**
  * A 64-bit hash of a write's content, used to recognise retries. It does not depend on the rule
- * that routed the write. Two different writes have the same hash with a probability of 2^-64.
- * Stores keep it.
+ * that routed the write. Two different writes have the same hash with a probability of 2^-64. The
+ * hash is stored with the results of sessions, so it must not change between releases.
  */
 public final class WriteFingerprint {
 

@@ -32,8 +32,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies the steps by which a partition takes the slots of a child back: it copies the child's
- * store, and then serves the slots with the lower cursors of the two. Used by the apply thread.
+ * Applies the last steps of a merge in the parent, which takes the slots of a child back. With
+ * ABSORB, the parent copies a part of the child's store. With TAKE, it begins to serve the child's
+ * slots. For each sender it then continues from the lower of its own cursor and the child's, so
+ * that it misses no change for the rows of either. Used by the apply thread.
  *
  * @param before the partition's metadata before the step
  * @param transactions takes the intents and verdicts that are copied
@@ -83,7 +85,11 @@ record MergeApplier(
     }
   }
 
-  /** Applies the step; empty if it has no effect. */
+  /**
+   * Applies the step; empty if it has no effect. It has none until the parent has copied
+   * everything, knows all that the child knew of the directory, and has a later time than the
+   * child's last entry.
+   */
   Optional<SplitApplier.Result> take(SplitStep.Take take) {
     SplitProgress.SlotTransfer transfer = take.transfer();
     PartitionMetadata child = transfer.giver();
@@ -126,13 +132,19 @@ record MergeApplier(
     return before.parts().split();
   }
 
+  /**
+   * Whether this child has not merged yet, and the parent has copied its store exactly up to here.
+   */
   private boolean isAt(int child, Bytes position) {
     return before.identity().isPresent()
         && !split().merged().ids().contains(child)
         && split().adopted().equals(position);
   }
 
-  /** A sender that only one of the two has heard from counts as not heard. */
+  /**
+   * For each sender, the lower of the parent's and the child's cursor. A sender that only one of
+   * the two has heard from gets no cursor, as if neither had.
+   */
   private SortedMap<OriginPartition, Cursor> lowerCursors(PartitionMetadata child) {
     SortedMap<OriginPartition, Cursor> lower = new TreeMap<>();
     before
@@ -145,8 +157,8 @@ record MergeApplier(
   }
 
   /**
-   * SYNC puts no rows into the outbox. So a peer that lacks rows of either partition gets a new
-   * copy of all.
+   * The progress of the peers after a merge that began with SYNC. SYNC puts no rows into the
+   * outbox, so a peer that lacks rows of either partition gets a new copy of all rows.
    */
   private SortedMap<Origin, PeerProgress> peers(PartitionMetadata child) {
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(before.parts().peers());
@@ -159,7 +171,11 @@ record MergeApplier(
     return peers;
   }
 
-  /** The relay may have passed the child's rows before they arrived. */
+  /**
+   * The departures after the merge. While a lost region is not removed yet, the parent goes through
+   * its rows, and relays that region's versions to the other regions. This relay begins again,
+   * because it may have passed the child's keys before their rows arrived.
+   */
   private Departures departures(Departures ofChild) {
     Departures own = before.parts().departures();
     Departures next = ofChild.keepsUndecided() ? own.keepingUndecided() : own;

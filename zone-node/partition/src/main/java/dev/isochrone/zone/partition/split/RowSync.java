@@ -17,8 +17,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the SYNC steps by which a taker's leader copies rows from its node's replica of the giver,
- * while these are served. Used by one thread; blocks on the disk.
+ * Copies the rows of some slots from one partition, the <b>giver</b>, to another, the <b>taker</b>,
+ * while the giver still serves them. It runs on the taker's leader, reads this node's replica of
+ * the giver, and makes the SYNC steps that the leader proposes. Used by one thread; blocks on the
+ * disk.
+ *
+ * <p>A <b>walk</b> compares the flushed files of both stores in key order, and logs what differs.
+ * Meanwhile, the giver's store reports the keys that it flushes. A <b>round</b> copies those of
+ * them again that the walk has passed.
  *
  * <pre>
  *   stage      steps                                   ends
@@ -27,15 +33,20 @@ import org.jspecify.annotations.Nullable;
  *   catch up   flushed keys, in rounds                 the giver has flushed GIVE, and no key is left
  * </pre>
  *
+ * <p>Each step has a unique <b>token</b>, and names the token of the step before it. If the taker
+ * has an unexpected token, another leader's steps came in between, and the copy begins again.
+ *
  * <p>Invariant: before the position of the walk, the taker has each entry as the giver's engine has
- * it, unless its key waits for a round or was missed. A walk that has missed keys is followed by
+ * it, unless its key waits for a round or was <b>missed</b>. Keys are missed if the giver flushes
+ * too many to remember, or installs a whole state. A walk that has missed keys is followed by
  * another one.
  */
 public final class RowSync implements AutoCloseable {
-  /** A round with so few steps is a short pause. */
+  /** Once a round takes at most so many steps, the pause of the hand-over will be short. */
   private static final int SHORT_ROUND_STEPS_MAX = 2;
 
-  // With more rounds or walks, the writes outrun the copy, which only a pause can end.
+  // After so many rounds, or walks with missed keys, the writes are faster than the copy. The copy
+  // then counts as caught up, because only the pause of the hand-over lets it end.
   private static final int ROUNDS_MAX = 20;
   private static final int MISSES_MAX = 3;
 
@@ -47,18 +58,20 @@ public final class RowSync implements AutoCloseable {
   private @Nullable Attempt attempt;
   private int misses;
 
-  /** What is known since the walk began. */
+  /** The state of one walk, and of the rounds that belong to it. */
   private final class Attempt {
     final FlushedKeys flushed = new FlushedKeys(key -> StoreDifference.covers(slots, key));
+    /** The flushed keys that the present round has yet to copy. */
     final Queue<FlushedKeys.Key> round = new ArrayDeque<>();
 
-    /** The taker's log had reached this position. Later steps are this attempt's own. */
+    /** The position of the taker's log when this attempt began. Later steps are its own. */
     final LogPosition start;
 
     /** The token that the taker has after {@link #last}. */
     Bytes token;
 
     Optional<SplitStep.Sync> last = Optional.empty();
+    /** The position up to which the walk has compared the stores. */
     Bytes walked = Bytes.EMPTY;
 
     /** The position of the giver's log when the walk ended. */
@@ -99,7 +112,7 @@ public final class RowSync implements AutoCloseable {
     return giver.equals(from) && taker.equals(to);
   }
 
-  /** Whether it is in its first walk, and the giver still serves the rows. */
+  /** Whether the first walk is under way, and the giver still serves the rows. */
   public boolean isWalkingFirst() {
     return misses == 0
         && attempt != null
@@ -113,9 +126,10 @@ public final class RowSync implements AutoCloseable {
   }
 
   /**
-   * The step to propose: the last one again, until the taker has it. Empty if none is due.
+   * Returns the step to propose: the last one again, until the taker has it. Empty if none is due.
    *
-   * @param isHandOverPossible false spares the giver the flushes that keep the pause short
+   * @param isHandOverPossible whether the slots could be handed over now. Only then is the giver
+   * asked to flush after the walk, which keeps the pause short
    */
   public Optional<SplitStep.Sync> next(boolean isHandOverPossible) {
     PartitionMetadata metadata = taker.metadata();
@@ -129,6 +143,7 @@ public final class RowSync implements AutoCloseable {
     if (isHandOverPossible && current.isWalked()) {
       giver.store().requestFlush();
     }
+    // The attempt is put back below only if all goes well.
     attempt = null; // An exception may lose keys.
     Optional<SplitStep.Sync> next = isStarted(current) ? copy(current) : start(current);
     if (current.hasMissedKeys && current.isWalked()) {
@@ -143,7 +158,10 @@ public final class RowSync implements AutoCloseable {
     return current.last.isPresent() && !current.start.isAfter(taker.store().durable());
   }
 
-  /** A flush begins only at the end of an entry. */
+  /**
+   * Makes the taker flush, because the walk reads only flushed files. It returns empty steps for
+   * that, since a flush begins only at the end of a log entry.
+   */
   private Optional<SplitStep.Sync> start(Attempt current) {
     taker.store().requestFlush();
     return current.last.isPresent() && taker.store().isFlushPending()
@@ -151,8 +169,13 @@ public final class RowSync implements AutoCloseable {
         : step(current, List.of());
   }
 
+  /**
+   * Returns the next step of the present round, or else of the walk. Once both are done and the
+   * giver has flushed GIVE, it returns the last SYNC, which is empty.
+   */
   private Optional<SplitStep.Sync> copy(Attempt current) {
-    // Before the keys are taken, so that they include those of this flush.
+    // Read this before the flushed keys are taken, so that they include all keys up to this
+    // position.
     LogPosition durable = giver.store().durable();
     if (current.round.isEmpty()) {
       beginRound(current, current.isWalked() && !current.walkEnd.isAfter(durable));
@@ -175,9 +198,10 @@ public final class RowSync implements AutoCloseable {
   }
 
   /**
-   * Takes the flushed keys.
+   * Takes the keys that the giver has flushed, and queues those that the walk has passed.
    *
-   * @param isRecent whether they reach up to the end of the walk
+   * @param isRecent whether the giver has flushed all that it had at the end of the walk. Only such
+   * rounds count toward catching up
    */
   private void beginRound(Attempt current, boolean isRecent) {
     Optional<List<FlushedKeys.Key>> keys = current.flushed.take();
@@ -203,6 +227,7 @@ public final class RowSync implements AutoCloseable {
     }
   }
 
+  /** Whether the giver has given these slots away, and has flushed their last writes. */
   private boolean hasGiven(LogPosition durable) {
     return giver
         .metadata()

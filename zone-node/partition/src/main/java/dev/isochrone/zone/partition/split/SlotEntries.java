@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The entries of a store that go with some slots. Blocks on the disk.
+ * Reads the entries of a store that belong to some slots, in parts that fit a step of a split or
+ * merge. Blocks on the disk.
  *
- * <p>A position is the index of a keyspace, and the least key that is not read yet.
+ * <p>It goes through a list of keyspaces: rows, conflict records, and so on. A <b>position</b> says
+ * where to continue. Its first byte is the index of a keyspace, and the rest is the least key that
+ * is not read yet. The empty position is the start.
  */
 record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
   /** An entry that is larger than this is a step of its own. */
@@ -80,6 +83,7 @@ record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
           return new Part(taken, position(mark | index, entry.key()));
         }
         try {
+          // If the key begins with a row of other slots, seek past those slots.
           Optional<StoredKey> staying =
               keyspace.leadingRow(entry.key()).filter(row -> !isGiven(row));
           if (staying.isPresent()) {
@@ -97,7 +101,10 @@ record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
     return new Part(taken, position(mark | keyspaces.size(), Bytes.EMPTY));
   }
 
-  /** The next key that may be given, after a row that stays. */
+  /**
+   * The least key after this row that can be in the slots: the start of their next range in the
+   * same table, or else the start of the next table.
+   */
   private Bytes nextGiven(StoredKey key) {
     for (SlotRange range : slots) {
       if (key.slot().filter(slot -> slot.number() < range.first()).isPresent()) {

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 /** Owns the progress of splits and merges. Only the apply thread may use it. */
 public final class SlotHandler {
 
-  /** Takes the parts of the metadata that a step sets; they belong to all families. */
+  /**
+   * Hands the metadata that a step has set to all handlers of the partition, because a step also
+   * changes cursors, peers and rules, which other handlers own.
+   */
   @FunctionalInterface
   public interface Loader {
     void load(
@@ -31,7 +34,10 @@ public final class SlotHandler {
   /** The partitions of the same log that wait for their rows. */
   @FunctionalInterface
   public interface Children {
-    /** Lets a child inherit what this partition drops, unless it has a state or is not here. */
+    /**
+     * Creates the child's first state from the rows that this partition has just dropped. Does
+     * nothing if the child has a state already, or is not on this node.
+     */
     void create(int child, PartitionMetadata metadata);
   }
 
@@ -86,7 +92,10 @@ public final class SlotHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
-  /** The child is durable before this entry is, so a replay never needs the dropped rows. */
+  /**
+   * Drops the given rows from this partition, and creates the child with them. The child is durable
+   * before this entry is, so a replay never needs the dropped rows.
+   */
   private void fork(SplitProgress.SlotTransfer given) {
     SlotSum.Total total = rows.drop(SlotSet.of(given.taker().slots()));
     progress = progress.forked();

@@ -22,11 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads what a store has of the slots that it gave away, and makes the steps of the split or merge
- * from it. Every replica of the giver finds the same rows, conflict records and changes, and
- * sessions that know all writes of these rows. Blocks on the disk.
+ * Reads the store of a partition that has given slots away, and makes the remaining steps of the
+ * split or merge from it: those of the taker, and the parent's RELEASE. Blocks on the disk.
  *
- * @param store has the transfer
+ * <p>Any replica of the giver can serve for this. All of them have the same rows, conflict records
+ * and outbox changes for these slots, and their sessions know all writes of these rows.
+ *
+ * @param store a snapshot of the giver's store from after GIVE
  */
 public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer transfer) {
   /**
@@ -61,8 +63,8 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
   }
 
   /**
-   * The taker counts its own rows. With many tables and regions, the counts would not fit into an
-   * entry.
+   * The transfer without the giver's row counts. The taker counts its own rows, and with many
+   * tables and regions, the counts would not fit into a log entry.
    */
   private SplitProgress.SlotTransfer withoutRowCounts() {
     PartitionMetadata giver = transfer.giver();

@@ -33,8 +33,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies a step of a split: the parent stops serving some slots, the child gets their rows and
- * begins to serve, and the parent removes them. Used by the apply thread.
+ * Applies a {@link SplitStep}: the parent stops serving some slots, the child gets their rows and
+ * begins to serve, and the parent removes them. It passes ABSORB and TAKE, the last steps of a
+ * merge, to {@link MergeApplier}. Used by the apply thread.
  *
  * @param before the partition's metadata before the step
  * @param transactions takes the intents and verdicts that are copied
@@ -84,7 +85,10 @@ record SplitApplier(
     return new Result(before.identity(), before.time(), before.parts().with(next));
   }
 
-  /** A partition that has or may have a loss waits, because the other one would hide it. */
+  /**
+   * Gives slots away, unless that is done or another transfer is under way. A partition that has or
+   * may have lost changes on older disks waits, because the taker would hide that loss.
+   */
   private Optional<Result> give(SplitStep.Give give) {
     boolean isDue = before.identity().filter(give::isDueFor).isPresent();
     boolean isIntact = before.lineage().loss().isEmpty() && before.lineage().unverified().isEmpty();
@@ -106,8 +110,8 @@ record SplitApplier(
   }
 
   /**
-   * A partition that has begun takes slots only by a merge, so from a greater id, and from each one
-   * once.
+   * Whether a SYNC continues where the last one has ended. A partition that already serves takes
+   * slots only by a merge, so only from a child, which has a greater id, and from each child once.
    */
   private boolean isDue(SplitStep.Sync sync) {
     return split().adopted().equals(sync.after())
@@ -134,7 +138,10 @@ record SplitApplier(
     return with(split().adopting(sync.upTo()));
   }
 
-  /** A row's key has its version, so the deletion of a replaced version has no effect. */
+  /**
+   * Puts or removes one row. A row's key in the store includes its version, so the deletion of a
+   * version that has been replaced has no effect.
+   */
   private void syncRow(KvChange change) throws FormatException {
     RowKey key = RowKey.decode(change.key());
     Optional<StoredRow> own = rows.newest(key.key());
@@ -146,6 +153,7 @@ record SplitApplier(
     }
   }
 
+  /** Whether this is a child that has not begun, and has copied exactly up to this position. */
   private boolean isAt(Bytes position) {
     return before.identity().isEmpty() && split().adopted().equals(position);
   }
@@ -186,8 +194,10 @@ record SplitApplier(
   }
 
   /**
-   * Older changes than the entry's own time follow, so it closes only what precedes the parent's
-   * entry of its first change. The rest of that entry may come in the next step.
+   * Appends a change from the parent's outbox to the child's. These changes are older than the
+   * present log entry, so they must not carry its closed timestamp. They get a time from before the
+   * parent's entry that has the step's first change, because the rest of that entry may come in the
+   * next step.
    */
   private void adoptChange(OutboxRecord change, boolean isFirst) {
     if (isFirst) {
@@ -198,13 +208,18 @@ record SplitApplier(
     outbox.appendInherited(change.change()::withSequence);
   }
 
+  /**
+   * Lets the child serve, with the cursors, freeze and closed timestamp that its parent had at
+   * GIVE.
+   */
   private Result begin(SplitProgress.SlotTransfer transfer) {
     rows.history().onSlotsTaken(transfer, before.time().last());
     PartitionMetadata parent = transfer.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
-    // A forked child has the rules that fit its rows. Another one may have copied rows that the
-    // parent has cleared since, so it clears its own.
+    // A child that FORK has created has the rules that fit its rows. A child that has copied its
+    // rows may have some of tables that the parent has cleared since, so it clears these tables
+    // itself.
     SortedMap<Integer, ActiveRule> rules =
         before.parts().rules().isEmpty()
             ? ActiveRules.reattach(parent.parts().rules())

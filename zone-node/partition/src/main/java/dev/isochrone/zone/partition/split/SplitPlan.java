@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  * What the directory says about the splits and merges of a partition. The directory assigns the
  * slots first; the leaders compare this plan with their logs, and propose the missing steps.
  *
- * @param isChild whether it gets its identity from a parent, instead of INIT
- * @param give its own merge, or the region's last split if it is the parent. Earlier ones have
- *     ended
- * @param ended what its log must contain
+ * @param isChild whether the partition gets its identity from a parent, instead of the command INIT
+ * @param give the step by which the partition gives slots away: for its own merge, or for the
+ * region's last split if it is the parent. Earlier splits have ended
+ * @param ended the splits and merges that its log must contain
  */
 public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended ended) {
   public static final SplitPlan NONE =
@@ -56,7 +56,10 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
       return new Ended(partitions, merged);
     }
 
-    /** The parent's leader ends the move of its log after the last step of the split. */
+    /**
+     * Whether the split that creates this child is still under way. The directory notes a move of
+     * the parent's log for that time, which the parent's leader ends after the split's last step.
+     */
     private static boolean isSplitting(RegionEntry region, PartitionEntry child) {
       Layout layout = region.layout();
       return lastChild(layout).equals(Optional.of(child))
@@ -129,7 +132,7 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
     return give.isPresent() && metadata.identity().map(give.get()::isDueFor).orElse(true);
   }
 
-  /** Whether the partition has a step of a split or merge before it. */
+  /** Whether the partition has yet to take a step of a split or merge. */
   public boolean isUnderWay(PartitionMetadata metadata) {
     return isAdopting(metadata)
         || isGiveDue(metadata)
@@ -137,7 +140,11 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
         || !metadata.parts().split().adopted().isEmpty();
   }
 
-  /** The identity for INIT. A log that begins during its split has to give the slots away, too. */
+  /**
+   * The identity for the command INIT, which begins a log. If a split of the partition is planned,
+   * this is the identity from before the split, so that the log gives the slots away like any
+   * other.
+   */
   public PartitionIdentity beforeSplit(PartitionIdentity planned) {
     if (give.isEmpty()) {
       return planned;

@@ -9,8 +9,16 @@ import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.List;
 
 /**
- * A step of a split or merge, in the log of the parent or of the child. A step that comes twice or
- * too late has no effect.
+ * A step of a split or merge, in the log of the parent or of the child. One of them, the
+ * <b>giver</b>, stops serving some slots, and the other, the <b>taker</b>, continues with their
+ * rows. A step that comes twice or too late has no effect.
+ *
+ * <pre>
+ *   split   parent: GIVE, FORK   child: ADOPT..., BEGIN   parent: RELEASE...
+ *   merge   parent: SYNC...      child: GIVE              parent: SYNC..., ABSORB..., TAKE
+ * </pre>
+ *
+ * <p>Below format level 4, a split has no FORK, and the child copies its rows through its log.
  */
 public sealed interface SplitStep {
   /**
@@ -28,7 +36,8 @@ public sealed interface SplitStep {
   }
 
   /**
-   * The taker makes some rows and conflict records equal to the giver's, which may still change.
+   * The taker makes some rows and conflict records equal to the giver's, which may still change. A
+   * token identifies a step, so that steps apply only in their order; see {@link RowSync}.
    *
    * @param after the token of the step before it; empty for the first
    * @param upTo its own token; for the last step, the position at which the taker continues
@@ -46,7 +55,7 @@ public sealed interface SplitStep {
   record Fork(int child) implements SplitStep {}
 
   /**
-   * The child takes a part of what its parent's store has of it.
+   * The child copies some entries of its slots from its parent's store.
    *
    * @param after the position in that store up to which the child had come
    * @param upTo the position up to which it has come now
@@ -68,7 +77,7 @@ public sealed interface SplitStep {
   /**
    * The parent removes rows and records of a child that has begun.
    *
-   * @param isLast whether it has no others
+   * @param isLast whether the parent then has nothing left of the child
    */
   record Release(int child, List<StoredKey> rows, List<StoredRecord> removals, boolean isLast)
       implements SplitStep {

@@ -50,7 +50,10 @@ record StoreDifference(KvSnapshot giver, List<SlotRange> slots) {
         SlotEntries.SYNCED.indexOf(Keyspaces.of(family).orElseThrow()), key);
   }
 
-  /** Compares the next entries after a position. */
+  /**
+   * Compares the next entries of both stores after a position. The two reads can end at different
+   * keys, so only the changes before the earlier end count.
+   */
   Part compare(KvSnapshot taker, Bytes after) {
     SlotEntries.Part wanted =
         new SlotEntries(giver, slots).read(after, SlotEntries.SYNCED, CHANGES_MAX);
@@ -71,7 +74,10 @@ record StoreDifference(KvSnapshot giver, List<SlotRange> slots) {
         upTo);
   }
 
-  /** Takes some of the keys, and returns what the giver has for them. */
+  /**
+   * Removes as many keys from the queue as fit a step. Returns a put for each key that the giver
+   * has, and a deletion for each other one.
+   */
   List<KvChange> read(Queue<FlushedKeys.Key> keys) {
     List<KvChange> changes = new ArrayList<>();
     long bytes = 0;

@@ -176,8 +176,8 @@ final class CommandDispatcher implements StateView {
   }
 
   /**
-   * Refuses an entry that a former leader appended too late. All replicas refuse it, because its
-   * timestamp is not above those of earlier entries.
+   * Refuses an entry whose timestamp is not above those of earlier entries, because a former leader
+   * appended it too late. All replicas refuse it alike.
    */
   private static List<ApplyResult> refuseTooLate(LogEntry entry) {
     ApplyResult tooLate =

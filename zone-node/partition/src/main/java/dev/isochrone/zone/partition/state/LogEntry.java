@@ -46,7 +46,8 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   }
 
   /**
-   * Whether peers receive this entry's closed timestamp. Entries that only record what peers sent
+   * Whether peers receive this entry's closed timestamp. They do if the entry has writes, a freeze,
+   * only {@code Started} commands, or no commands at all. Entries that only record what peers sent
    * are not announced, or two idle regions would answer each other without end.
    */
   public boolean isAnnounced() {
@@ -59,7 +60,10 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
         || commands.stream().anyMatch(OwnershipCommand.FreezeHomes.class::isInstance);
   }
 
-  /** False if the entry certainly has no row, as those of a cluster that was never written to. */
+  /**
+   * Whether the entry can contain data of rows. False if it has only commands that never do, like
+   * all entries of a cluster that was never written to.
+   */
   public boolean mayHaveRows() {
     return !commands.stream()
         .allMatch(command ->

@@ -34,7 +34,10 @@ public final class LogEntryCodec {
 
   private static final int KEY_OFFSET = 17;
 
-  /** No store has the number 0, so an entry can't pass for a stored value. */
+  /**
+   * The associated data of the encryption. That of a stored value begins with the number of its
+   * column family, which is never 0, so an entry can't pass for a stored value.
+   */
   private static final byte[] ASSOCIATED_DATA = {0};
 
   /** Format, two timestamps, and the number of a key. */
@@ -50,7 +53,8 @@ public final class LogEntryCodec {
   private static final Keyring NO_KEYS = Keyring.of();
 
   /**
-   * The partitions of a log get an entry with advances in the very same buffer, so it is decoded
+   * The decoded entries that consist of one {@code AdvanceCursors}, by the identity of their
+   * buffers. All partitions of a log get such an entry in the very same buffer, so it is decoded
    * once.
    */
   private static final Map<ByteBuffer, LogEntry> ADVANCES = new MapMaker().weakKeys().makeMap();
@@ -99,7 +103,10 @@ public final class LogEntryCodec {
         : new HlcTimestamp(entry.getLong(entry.position() + CLOSED_OFFSET));
   }
 
-  /** Notes that the disk has this entry, which is not applied. Never waits for its key. */
+  /**
+   * Tells the keyring that the disk has this entry, which is not applied, so that its key counts as
+   * in use. A plain entry counts only if it may have rows. Never waits for the key.
+   */
   public static void noteKey(ByteBuffer entry, Keyring keys) {
     int id = keyOf(entry);
     try {
@@ -111,7 +118,9 @@ public final class LogEntryCodec {
     }
   }
 
-  /** Returns an entry under another key. Never waits for its present one. */
+  /**
+   * Encrypts an entry with another key. Throws instead of waiting if its present key is missing.
+   */
   public static byte[] reencrypt(ByteBuffer entry, Keyring keys, DataKey key)
       throws FormatException {
     int id = keyOf(entry);

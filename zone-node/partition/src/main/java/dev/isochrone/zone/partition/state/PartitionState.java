@@ -58,7 +58,7 @@ public final class PartitionState {
     this(store, (child, first) -> {});
   }
 
-  /** The same for a partition whose splits create children. */
+  /** Continues from the content of an open store, for a partition whose splits create children. */
   public PartitionState(PartitionStore store, SlotHandler.Children children) {
     this.children = children;
     this.store = store;
@@ -79,7 +79,10 @@ public final class PartitionState {
     return metadata;
   }
 
-  /** Read them after {@link #metadata}. Thread-safe. */
+  /**
+   * When this replica has got rows that others had served. Read it after {@link #metadata}.
+   * Thread-safe.
+   */
   public RowArrivals arrivals() {
     return arrivals;
   }
@@ -105,6 +108,7 @@ public final class PartitionState {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }
     List<ApplyResult> results = dispatcher.apply(position, entry);
+    // The entry has given slots away, or has taken some.
     if (!dispatcher.before().parts().split().since().equals(metadata.parts().split().since())) {
       var _ = store.flush(); // The other partition gets its rows from the disk.
     }

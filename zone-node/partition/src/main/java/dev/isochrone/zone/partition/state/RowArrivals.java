@@ -12,13 +12,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * When a replica has last got rows that others had served. Each time is a closed timestamp that
- * covers those rows. Thread-safe.
+ * Remembers when a replica has last got rows that another partition or region had served: by a move
+ * of homes, a departure, a split or merge, or its own start. Thread-safe.
+ *
+ * <p>Each time is a closed timestamp that covers the versions of those rows. A transaction uses it,
+ * for example, to move its snapshot forward before it reads rows that have arrived.
  */
 public final class RowArrivals {
   private static final int FREEZES_MAX = 1_024;
 
-  /** When a freeze of this or another partition has last replaced a home version. Times ascend. */
+  /**
+   * Maps a home version to the last time at which a newer freeze replaced that version, in this log
+   * or in a sender's cursor. Times ascend with the versions.
+   */
   @GuardedBy("this") private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
 
   private volatile HlcTimestamp ofDepartures = HlcTimestamp.MIN;
@@ -30,12 +36,15 @@ public final class RowArrivals {
     return ofDepartures;
   }
 
-  /** Also covers splits, merges, and all rows that the replica had at its start. */
+  /**
+   * Covers what {@code ofDepartures} covers, and also splits, merges, and all rows that the replica
+   * had at its start.
+   */
   public HlcTimestamp ofSlots() {
     return ofSlots;
   }
 
-  /** Also covers the moves of homes up to this home version. */
+  /** Covers what {@code ofSlots} covers, and also the moves of homes up to this home version. */
   public synchronized HlcTimestamp ofMoves(int homeVersion) {
     Map.Entry<Integer, HlcTimestamp> last = freezes.lowerEntry(homeVersion);
     return last == null ? ofSlots : ofSlots.max(last.getValue());
@@ -73,10 +82,15 @@ public final class RowArrivals {
     latest = closed;
   }
 
+  /** A number that changes when this log freezes, or receives the freeze of a sender. */
   private static long sumOfFreezes(PartitionMetadata.Parts parts) {
     return parts.freeze().homeVersion() + CursorMap.of(parts.cursors()).sumOfFreezes();
   }
 
+  /**
+   * The least home version among this log's freeze and the senders' replaced freezes, before the
+   * entry.
+   */
   private static int leastReplaced(PartitionMetadata.Parts before, PartitionMetadata.Parts after) {
     int least = before.freeze().homeVersion();
     for (OriginPartition sender : Sets.union(before.cursors().keySet(), after.cursors().keySet())) {

@@ -1,5 +1,6 @@
 /**
- * What a log entry does: {@code PartitionState} hands each command to the handler of its family.
+ * Applies log entries to a partition. Commands come in families, such as {@code RowCommand}, and
+ * {@code PartitionState} hands each command to the handler of its family.
  */
 @NullMarked
 package dev.isochrone.zone.partition.state;

@@ -8,14 +8,16 @@ import dev.isochrone.model.row.OriginPartition;
 import java.util.Optional;
 
 /**
- * The participants that keep the verdict of a transaction.
+ * The participants that keep the <b>verdict</b> of a transaction: the record that it has committed.
+ * The other participants ask them if the coordinator falls silent.
  *
  * @param primary the participant that prepares first and commits first
- * @param deputy a participant in another region; empty within one region, or with the waiver
+ * @param deputy a participant in another region, which keeps a second verdict for the case that the
+ * primary's region fails. Empty if the transaction stays within one region, or waives the standbys
  * @param homeVersion the coordinator's home version; recovery ignores failovers up to it
- * @param canAppeal whether the global directory decides if one of the two is silent or lost. It
- *     needs a deputy, and {@code RULINGS}. The participants may differ on the format level, so the
- *     transaction itself says which rules apply
+ * @param canAppeal whether the global directory decides if the primary or the deputy is silent or
+ * lost. That needs a deputy, and the format feature {@code RULINGS}. The participants may differ on
+ * the format level, so the transaction itself says which rules apply
  */
 public record Deciders(
     OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion, boolean canAppeal) {

@@ -6,10 +6,10 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKeyRange;
 
 /**
- * A range that a transaction has read. While it is locked, no row in it is written. A range by
- * tuple is locked in all slots of the partition.
+ * A range that a transaction has read. While it is locked, no row in it is written. A range whose
+ * bounds have no slot ({@code isByTuple}) is locked in all slots of the partition.
  *
- * @param homeVersion that of the directory in which the range was read
+ * @param homeVersion the home version of the directory in which the range was read
  */
 public record LockedRange(StoredKeyRange keys, int homeVersion) {
   ByteWriter write(ByteWriter out) {

@@ -33,15 +33,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prepares, verdicts, intents and promises of a partition, and the locks of the prepares:
- * exclusive on written rows, shared on checked rows and ranges. Only the apply thread changes them;
- * any thread may read.
+ * What a partition has in memory of the transactions in two-phase commit: their prepares, verdicts,
+ * intents and promises, which {@link TransactionCommand} defines. Only the apply thread changes
+ * them; any thread may read.
  *
- * <p>A decision writes its rows before it unlocks them. So a reader looks for locks first, and then
- * reads the rows.
+ * <p>It also indexes the locks of the prepares: exclusive on written rows, shared on checked rows
+ * and ranges.
+ *
+ * <p>A decision writes its rows before it unlocks them. So a reader must look for locks first, and
+ * then read the rows.
  */
 public final class OpenTransactions {
-  /** Enough for the requests that are repeated after an election, in which the log stands still. */
+  /**
+   * How many recent decisions are remembered. That is enough for the requests that are repeated
+   * after an election, during which the log stands still.
+   */
   private static final int DECISIONS_MAX = 4_096;
 
   /** A prepare, with the time of its command. */
@@ -61,6 +67,7 @@ public final class OpenTransactions {
   /** How this partition ended a prepare, and the time of that command. */
   public record Decision(boolean isCommitted, HlcTimestamp at) {}
 
+  /** A prepare, and the ranges that it has locked. */
   private record Scanner(Prepared prepared, RangeSet<Bytes> keys) {}
 
   /** A prepare, and its written keys without their slots. They are sorted on first use. */
@@ -85,7 +92,11 @@ public final class OpenTransactions {
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final WriteLocks writers = new WriteLocks();
   private final Map<HlcTimestamp, Tuples> tuples = new ConcurrentSkipListMap<>();
+  /** The prepares that check each row, and so exclude all writes of it. */
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
+  /**
+   * The prepares with a {@code KEY_CHECK} of each row, which exclude only the removal of its key.
+   */
   private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
@@ -136,8 +147,9 @@ public final class OpenTransactions {
   }
 
   /**
-   * The verdict of a primary that must not write its rows before its deputy has committed. A commit
-   * without a deputy has both records, too, but only while it is applied.
+   * The verdict, if this partition is the primary and waits for the deputy to commit before it
+   * writes its rows. It then has both a verdict and prepares. A commit without a deputy has both
+   * for a moment too, while it is applied, and does not count.
    */
   public Optional<Verdict> unconfirmed(OriginPartition self, TransactionId id) {
     return prepares(id).isEmpty()
@@ -165,8 +177,8 @@ public final class OpenTransactions {
   }
 
   /**
-   * How a transaction ended here, if this replica applied that a moment ago. Apply must not use it:
-   * other replicas may not know.
+   * How a transaction ended here, if this replica has applied that recently. Apply must not use it,
+   * because other replicas may not remember it.
    */
   public Optional<Decision> decision(TransactionId id) {
     synchronized (decisions) {
@@ -241,7 +253,10 @@ public final class OpenTransactions {
     return mutation.removesKey() ? locking(key) : lockingVersion(key);
   }
 
-  /** The latest time up to this one below which no prepared transaction can commit. */
+  /**
+   * The resolved timestamp for a closed one: the same time, but before the oldest prepare, which
+   * can still commit. Holds write nothing, and don't count.
+   */
   public HlcTimestamp resolved(HlcTimestamp closed) {
     for (Prepared oldest : byTime.values()) {
       if (!oldest.command().isHold()) {

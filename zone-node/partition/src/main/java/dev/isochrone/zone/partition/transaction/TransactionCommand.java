@@ -24,8 +24,13 @@ import java.util.Optional;
 
 /**
  * The commands of two-phase commit. One participant is the <b>primary</b>. It prepares first, and
- * it commits first. So a transaction that its primary does not know has ended: it was aborted, or
- * all participants have its writes.
+ * it commits first, which stores the <b>verdict</b>: the record that the transaction has committed.
+ * So a transaction that its primary does not know has ended: it was aborted, or all participants
+ * have its writes.
+ *
+ * <p>A commit over several regions must also survive a failover. A participant in another region,
+ * the <b>deputy</b>, keeps a second verdict. And each region's standby gets a copy of that region's
+ * writes, an <b>intent</b>, from which it can complete them as the heir.
  *
  * <pre>
  *   state      where            entered by  left by
@@ -85,7 +90,7 @@ public sealed interface TransactionCommand extends Command {
       implements Part {
     private static final CommandKind KIND = new CommandKind(10, "prepare", Prepare::read);
 
-    /** No transaction has so many parts. */
+    /** The number of a part that marks a hold. No transaction has so many parts. */
     private static final int HOLD = FIRST_INTENT - 1;
 
     public Prepare {
@@ -94,8 +99,9 @@ public sealed interface TransactionCommand extends Command {
     }
 
     /**
-     * A <b>hold</b> keeps all writers from a table until the log freezes a later home version.
-     * Nothing else ends it. It needs {@code HELD_TABLES}.
+     * Creates a <b>hold</b>: a prepare without writes that locks a whole table. It keeps all
+     * writers from the table until the log freezes a later home version, and nothing else ends it.
+     * It needs the format feature {@code HELD_TABLES}.
      */
     public static Prepare hold(TransactionId id, OriginPartition self, LockedRange table) {
       var alone = new Deciders(self, Optional.empty(), table.homeVersion(), /* canAppeal= */ false);
@@ -130,8 +136,8 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Keeps writes to rows of another region, for the case that this one inherits them. It locks
-   * nothing, and may be repeated.
+   * Gives a standby a transaction's writes to rows of another region, for the case that it inherits
+   * these rows. It locks nothing, and may be repeated.
    */
   record Intent(TransactionId id, int part, Deciders deciders, List<Mutation> mutations)
       implements Part {
@@ -183,7 +189,7 @@ public sealed interface TransactionCommand extends Command {
       others = List.copyOf(others);
     }
 
-    /** The command that follows this one of the primary at the deputy. */
+    /** Turns the primary's command into the one that the deputy gets next. */
     public Commit forDeputy(HlcTimestamp committedAt) {
       OriginPartition deputy = deciders.deputy().orElseThrow();
       List<OriginPartition> rest =
@@ -191,6 +197,7 @@ public sealed interface TransactionCommand extends Command {
       return new Commit(id, deciders, parts, committedAt, rest, hasAllIntents);
     }
 
+    /** Whether this is the deputy's command. Only there is the primary among the others. */
     public boolean isForDeputy() {
       return others.contains(deciders.primary());
     }
@@ -261,9 +268,13 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Precedes an appeal to the global directory. A deputy then ignores the COMMIT. The partition
-   * that has the promise later drops the ruling. It has no effect after the partition has written
-   * the transaction's rows, and needs {@code RULINGS}.
+   * Logged by the primary or the deputy before it <b>appeals</b>: it asks the global directory to
+   * decide a transaction, because its partner is silent. A deputy with a promise ignores a later
+   * COMMIT. The partition that has the promise later removes the directory's decision, the
+   * <b>ruling</b>.
+   *
+   * <p>The command has no effect after the partition has written the transaction's rows. It needs
+   * the format feature {@code RULINGS}.
    */
   record Promise(TransactionId id, Deciders deciders) implements TransactionCommand {
     private static final CommandKind KIND =

@@ -127,7 +127,10 @@ public final class TransactionHandler {
             prepare.ranges().stream().flatMap(range -> validate(id, range).stream()).findFirst());
   }
 
-  /** Apply never scans. The leader compares the rows of a range once it is locked. */
+  /**
+   * Checks that a range may be locked. It does not check the range's rows, because apply never
+   * scans. The leader compares them once the range is locked.
+   */
   private Optional<Refusal> validate(TransactionId id, LockedRange range) {
     PartitionMetadata now = state.current();
     if (now.isDeparting()) {
@@ -159,7 +162,10 @@ public final class TransactionHandler {
     return new ApplyResult.At(state.commandAt());
   }
 
-  /** A cut looks for intents once, after its freeze, in the partition that has their rows. */
+  /**
+   * Refuses an intent that the cut of a failover could miss. A cut looks for intents only once,
+   * after its freeze, and only in the partition that has their rows.
+   */
   private Optional<Refusal> validate(TransactionCommand.Intent intent) {
     if (state.current().isDeparting()) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
@@ -174,8 +180,9 @@ public final class TransactionHandler {
   }
 
   /**
-   * Returns the time of the verdict's command, or NOTED if the transaction is not prepared and has
-   * no verdict, or if a deputy has a promise.
+   * Records that a transaction has committed, and writes its rows, unless this is a primary that
+   * must first wait for its deputy. Returns the time of the verdict's command. Returns NOTED if the
+   * transaction is not prepared and has no verdict, or if a deputy has a promise.
    */
   ApplyResult commit(TransactionCommand.Commit commit) {
     Optional<OpenTransactions.Verdict> earlier = open.verdict(commit.id());
@@ -194,6 +201,7 @@ public final class TransactionHandler {
       return new ApplyResult.Refused(CLOCK_BEHIND);
     }
     OpenTransactions.Verdict verdict = new OpenTransactions.Verdict(commit, state.commandAt());
+    // Without other participants, no partition will ask for the verdict.
     if (!commit.others().isEmpty()) {
       store(commit.id(), VERDICT, commit);
       open.add(verdict);
@@ -217,7 +225,7 @@ public final class TransactionHandler {
         : end(decide.id(), decide.committedAt());
   }
 
-  /** Ends the holds whose home version the log has left. */
+  /** Ends the holds that are from an older home version than the log's last freeze. */
   public void endHolds() {
     for (OpenTransactions.Prepared each : open.prepares()) {
       if (each.command().isHold()
@@ -268,6 +276,9 @@ public final class TransactionHandler {
             state.commandAt());
   }
 
+  /**
+   * Removes a transaction's prepares and locks, and first writes their rows if it has committed.
+   */
   private ApplyResult end(TransactionId id, Optional<HlcTimestamp> committedAt) {
     for (OpenTransactions.Prepared prepared : open.prepares(id)) {
       PartitionRows.Lookup kept =

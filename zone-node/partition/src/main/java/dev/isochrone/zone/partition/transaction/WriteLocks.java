@@ -17,8 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive locks of prepares. The sorted writes of a large prepare are one entry, unless their
- * * range overlaps another such block. Only the apply thread changes them; any thread may read.
+ * The exclusive locks that prepares have on the rows which they write. Only the apply thread
+ * changes them; any thread may read.
+ *
+ * <p>Each lock is an entry in a sorted map. To save entries, the sorted writes of a large prepare
+ * are a single one, a <b>block</b>, unless their range overlaps that of another block.
  */
 final class WriteLocks {
   private static final int BLOCK_WRITES_MIN = 64;
@@ -57,7 +60,10 @@ final class WriteLocks {
         : singles.get(key.bytes());
   }
 
-  /** The prepares that write keys from one up to another, some of them repeatedly. */
+  /**
+   * The prepares that write any key from {@code from} to before {@code to}. A prepare can appear
+   * repeatedly.
+   */
   Stream<Prepared> holders(Bytes from, Bytes to) {
     return Stream.concat(
         singles.subMap(from, to).values().stream().map(Lock::prepared),

@@ -43,9 +43,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * One erasure: it deletes rows in a transaction, replaces the views, and then hides the past by a
- * {@link Sweep}. The views come first, because a continuous view needs the past rows. It stores no
- * progress; each step finds what is left to do.
+ * One erasure of rows with all that depends on them, such as a customer with her orders. It stores
+ * no progress; after a failure it runs again, and each step finds what is left to do.
+ * <ol>
+ * <li>A transaction deletes the rows, and deletes or detaches their children. A preview rolls it
+ * back, and ends here.
+ * <li>The materialized views over these tables are replaced, which ends their past.
+ * <li>A {@link Sweep} hides the past of the deleted rows. It comes after the views, because a
+ * continuous view needs the past rows.
+ * </ol>
  *
  * @param store has the node's rights
  * @param viewStore has the caller's rights, because a view's query can call any function
@@ -59,10 +65,13 @@ public record Cascade(
     Runnable checkCancelled) {
   private static final int ATTEMPTS_MAX = 10;
 
-  /** Any reader can create a view whose query never ends. */
+  /** Limits the refresh of a view, because any reader can create a view whose query never ends. */
   private static final Duration REFRESH_MAX = Duration.ofMinutes(5);
 
-  /** A restore asks only when a view was erased, so its record needs no real key. */
+  /**
+   * The key under which the erasure of a view is recorded. A restore only asks when the view was
+   * erased, so any key will do.
+   */
   private static final Key ANY_ROW = Key.of(0);
 
   public Cascade with(Reach other) {
@@ -190,7 +199,10 @@ public record Cascade(
     calls.markDropped(view.spec());
   }
 
-  /** Returns false if the view itself is the obstacle. An outage is no reason to empty it. */
+  /**
+   * Refreshes a view. Returns false if the view itself is the obstacle, so that the caller empties
+   * it. An outage is no reason for that, and throws.
+   */
   private boolean tryRefresh(Table planned) {
     TimeLimit limit = TimeLimit.in(REFRESH_MAX, engine.ticker());
     Runnable check =
@@ -225,7 +237,8 @@ public record Cascade(
   }
 
   /**
-   * A new index or a rewrite may have copied the rows, and a new foreign key leads to other tables.
+   * Fails if the erasure now reaches other tables or views than it planned for. A new index or a
+   * rewrite may have copied the rows, and a new foreign key leads to other tables.
    */
   private void checkUnchanged() {
     Reach now =

@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds deleted rows that are not erased, lazily. It returns their last and lost versions, with the
- * columns of unique indexes and foreign keys.
+ * Finds, lazily, the rows that are deleted but not erased yet, so that their past can still be
+ * read. It returns each row's last version, and those that conflicts have lost. These have only the
+ * key and the columns of unique indexes and foreign keys.
  */
 record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   private static final List<ScanRange> ALL = List.of(ScanRange.ALL);
@@ -53,7 +54,11 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
         row -> wanted.contains(values.ofChild(row)));
   }
 
-  /** At least the children of these parents, which have no null in the key's columns. */
+  /**
+   * Rows among which are all children of these parents. It uses the index of the foreign key if
+   * that can be trusted, and otherwise lists all deleted rows. The parents must have no null in the
+   * key's columns.
+   */
   private Iterator<Listed> candidates(Reference reference, List<@Nullable Object[]> parents) {
     Index index =
         new ReferenceReader(reference).childIndex().filter(trust::showsDeletedRows).orElse(null);
@@ -82,9 +87,10 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   }
 
   /**
-   * It takes erased entries too, because a failed attempt may have left their rows. It takes living
-   * ones, because a unique entry may have gone to another row. If the former rows of such an entry
-   * are not all known, a scan follows.
+   * Lists the deleted rows that the index entries in these ranges have named. It includes erased
+   * entries, because a failed erasure may have left their rows. It includes living entries, because
+   * a unique entry may have gone to another row. If the former rows of an entry are not all known,
+   * a scan of the table follows.
    */
   private Iterator<Listed> byEntries(Index index, List<ScanRange> ranges) {
     List<String> fields = index.isUnique() ? List.of(EntryCodec.ROW_FIELD) : List.of();
@@ -116,8 +122,9 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   }
 
   /**
-   * A leader can lose history, for example to a full disk, while other replicas go on showing it.
-   * Only they can tell whose child such a row was.
+   * Adds the last versions that the leader no longer has, from other replicas. A leader can lose
+   * history, for example to a full disk, while other replicas go on showing it. Only they can tell
+   * whose child such a row was.
    */
   private List<Listed> withLostVersions(Table table, List<Listed> rows) {
     List<Key> lost = rows.stream().filter(row -> !row.isComplete()).map(Listed::key).toList();

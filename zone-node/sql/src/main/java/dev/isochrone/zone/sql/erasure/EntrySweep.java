@@ -33,8 +33,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the deleted index entries of a batch of rows. It computes their keys from all versions of
- * the rows, and scans each index for which that might miss one. Used once.
+ * Erases the deleted index entries of a batch of rows, because their past still shows the rows'
+ * values. Used once.
+ *
+ * <p>It computes the keys of the entries from all versions of the rows. If that might miss an
+ * entry, it scans the whole index instead. One such case is a repair that has removed a wrong
+ * entry, which no version names. A repair therefore also deletes a reserved key of the index, its
+ * <b>repair mark</b>, which this class looks for.
  */
 final class EntrySweep {
   private static final int ENTRIES_PER_STEP = 10_000;
@@ -54,7 +59,11 @@ final class EntrySweep {
   /** The entries that are computed and not yet erased, and the repair marks to look for. */
   private final SetMultimap<Index, ScanRange> computed = HashMultimap.create();
 
-  /** The batch has the last versions of the rows, by their identities. */
+  /**
+   * Prepares the sweep.
+   *
+   * @param batch the last versions of the rows, by their {@code NamedRows.identity}
+   */
   EntrySweep(
       Cascade cascade, IndexTrust trust, Table table, ListMultimap<Key, @Nullable Object[]> batch) {
     this.cascade = cascade;
@@ -83,7 +92,10 @@ final class EntrySweep {
     indexes.stream().filter(index -> !computable.contains(index)).forEach(this::scanAndErase);
   }
 
-  /** Deletes the claims that deletions have left behind. */
+  /**
+   * Deletes the claims that the deletion of these rows has left behind. A claim is deleted only if
+   * it still names its row, and that row is absent.
+   */
   private void deleteClaims(Index claims, List<@Nullable Object[]> rows) {
     TableSpec spec = claims.entries().spec();
     List<Row> entries = rows.stream().flatMap(row -> claims.entry(row).stream()).toList();
@@ -180,12 +192,18 @@ final class EntrySweep {
         List.of(EntryCodec.ROW_FIELD));
   }
 
-  /** A repair mark names no row, so it stays for later erasures. */
+  /**
+   * The keys of those entries that belong only to the batch. A repair mark names no row, so it
+   * stays for later erasures.
+   */
   private Iterator<Key> ownKeys(Iterator<Listed> deleted) {
     return Iterators.transform(Iterators.filter(deleted, this::isOnlyOfBatch), Listed::key);
   }
 
-  /** Whether only erased rows have had an entry. Otherwise reads of the past still need it. */
+  /**
+   * Whether a row of the batch has had the entry, and all other rows that had it are erased.
+   * Otherwise reads of the past still need it.
+   */
   private boolean isOnlyOfBatch(Listed entry) {
     List<Key> others = new ArrayList<>(DeletedRowSearch.rowsOf(entry));
     if (!others.removeIf(holder -> batch.containsKey(NamedRows.identity(table, holder)))) {

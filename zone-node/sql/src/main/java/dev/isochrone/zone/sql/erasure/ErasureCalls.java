@@ -50,8 +50,8 @@ public interface ErasureCalls {
       TableSpec table, Collection<ScanRange> ranges, int versionsMax, Collection<String> fields);
 
   /**
-   * The same for all rows, also living and erased ones, with all their former versions. It needs
-   * {@code NARROW_ERASURES}.
+   * Like {@code listDeleted}, but for all rows, also living and erased ones, and with all their
+   * former versions. It needs {@code NARROW_ERASURES}.
    */
   Iterator<Listed> listPast(
       TableSpec table, Collection<ScanRange> ranges, Collection<String> fields);

@@ -48,7 +48,10 @@ final class IndexTrust {
         && isUndisturbed(index, start);
   }
 
-  /** Whether each readable deletion of an entry has replaced a readable version of its row. */
+  /**
+   * Whether the versions of rows name all entries that an erasure must hide: each deletion of an
+   * entry that can still be read has replaced a version of its row that can still be read.
+   */
   boolean followsFromVersions(Index index) {
     HlcTimestamp now = calls.now();
     HlcTimestamp start = FormerVersions.windowStart(index.entries().spec(), now);
@@ -57,10 +60,15 @@ final class IndexTrust {
   }
 
   /**
-   * A failover can revert an entry whose row has never arrived, and conflict records outlast the
-   * window. The heir also deletes lost entries whenever the failed region returns, and only their
-   * conflict records tell of that. Torn transactions leave wrong entries, which a repair can delete
-   * at any later time.
+   * Whether no failure can have made the index's past differ from its table's since this start of
+   * the window. These can:
+   * <ul>
+   * <li>A failover can revert an entry whose row has never arrived. It leaves conflict records,
+   * which usually outlast the window; if they don't, any failover since the index was built counts.
+   * <li>The heir also deletes lost entries whenever the failed region returns. Only their conflict
+   * records tell of that.
+   * <li>Torn transactions leave wrong entries, which a repair can delete at any later time.
+   * </ul>
    */
   private boolean isUndisturbed(Index index, HlcTimestamp start) {
     TableSpec entries = index.entries().spec();

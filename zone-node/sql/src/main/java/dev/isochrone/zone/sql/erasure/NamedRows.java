@@ -48,6 +48,7 @@ public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable O
   /** The rows with these first values of the primary key. */
   public static NamedRows ofPrimaryKey(Table table, Key values) {
     List<Integer> columns = table.primaryKeyColumns().subList(0, values.parts().size());
+    // The values are a prefix of the stored key only if their columns lead it, after the home.
     boolean isStored =
         Collections.indexOfSubList(table.codec().keyColumns(), columns)
             == (table.locality().isPresent() ? 1 : 0);

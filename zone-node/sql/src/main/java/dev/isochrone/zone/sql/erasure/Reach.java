@@ -23,11 +23,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The tables and views that an erasure in one table can change. Pure.
+ * The tables and views that an erasure in one table, the root, can change. It follows the foreign
+ * keys from parents to children. A child is either erased too, or <b>detached</b>: it stays, and no
+ * longer refers to the parent. Pure.
  *
  * @param isInDomain whether this region may hold rows of a table
  * @param erasesOthers whether the children in tables of other owners are erased, whatever their
- *     keys say
+ * foreign keys say
  */
 public record Reach(
     Schema schema, Table root, Predicate<TableSpec> isInDomain, boolean erasesOthers) {
@@ -38,7 +40,11 @@ public record Reach(
     this(schema, root, isInDomain, /* erasesOthers= */ false);
   }
 
-  /** What to try after an error. Another owner's constraint must not keep an erased key alive. */
+  /**
+   * The reach with which to try again after an error; empty if there is none. If a constraint may
+   * have refused to detach a child of another owner, the next attempt erases such children. Another
+   * owner's constraint must not keep an erased key alive.
+   */
   public Optional<Reach> widenAfter(SqlException error) {
     boolean detachesOthers =
         erased().stream()
@@ -100,7 +106,10 @@ public record Reach(
     return allViews().stream().filter(Reach::isPopulated).toList();
   }
 
-  /** An earlier run of the erasure may have emptied them, and then failed. */
+  /**
+   * The materialized views over these tables that are not populated. An earlier run of the erasure
+   * may have emptied them, and then failed.
+   */
   List<Table> emptyViews() {
     return allViews().stream().filter(view -> !isPopulated(view)).toList();
   }

@@ -26,9 +26,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases deleted rows, and the deleted rows that referred to them. It goes depth first, with one
- * batch in memory for each level. A row is erased after its children and its index entries, so a
- * repetition finds what a failure has left. Used once.
+ * The last step of an erasure: it hides the past of deleted rows, and of the deleted rows that
+ * referred to them. Used once.
+ *
+ * <p>It follows the foreign keys depth first, with one batch of rows in memory for each level. A
+ * row is erased after its children and its index entries, so a repetition finds what a failure has
+ * left. The pending work is on a stack, so the step that erases a batch is pushed before the
+ * searches for its children.
  */
 final class Sweep {
   /** Large, because each batch can cost a pass over its table's indexes and children. */
@@ -42,7 +46,10 @@ final class Sweep {
   private final DeletedRowSearch deleted;
   private final Deque<Runnable> steps = new ArrayDeque<>();
 
-  /** The rows of the unfinished batches. A cycle of foreign keys leads back to them. */
+  /**
+   * The rows of the unfinished batches. They are skipped if a cycle of foreign keys leads back to
+   * them.
+   */
   private final SetMultimap<Table, Key> open = HashMultimap.create();
 
   Sweep(Cascade cascade) {
@@ -96,7 +103,10 @@ final class Sweep {
     }
   }
 
-  /** A row that has gone to another parent may live on in another home. */
+  /**
+   * Removes the rows that still exist from a batch. A row that has gone to another parent is
+   * deleted in one home, but may live on in another.
+   */
   private void removeLiving(Table table, Set<Key> rows) {
     for (List<Key> keys : Lists.partition(storedKeys(table, rows), KEYS_PER_TRANSACTION)) {
       cascade.transact((context, transaction) ->

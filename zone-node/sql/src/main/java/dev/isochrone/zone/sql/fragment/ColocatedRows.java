@@ -15,8 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lookups of a page in one colocated table. They mostly ascend like the scan, so a cursor walks
- * on from one to the next, unless that is far. Not thread-safe.
+ * Finds the partners of a fragment's scanned rows in a <b>colocated</b> table, whose matching rows
+ * are in the same slot, such as the lines of an order. Not thread-safe.
+ *
+ * <p>The lookups mostly ascend like the scan. So a cursor walks on from one lookup to the next, and
+ * a new one is opened only if that is far.
  */
 final class ColocatedRows {
   /** So many steps cost about as much as a new cursor. */
@@ -35,12 +38,13 @@ final class ColocatedRows {
   private record Last(StoredKeyRange keys, List<RowBytes> rows, RowCursor cursor) {}
 
   private @Nullable Last last;
+  /** How far the cursor may walk. It shrinks after a walk in vain, and grows after a success. */
   private int stepsMax = STEPS_MAX;
 
   /**
    * Reads nothing yet.
    *
-   * @param take passes a key, and returns its row if it has one
+   * @param take moves the cursor past its key, and returns that key's row if it has one
    * @param onDeletion gets times that cover the deletions on which the answers depend
    */
   ColocatedRows(

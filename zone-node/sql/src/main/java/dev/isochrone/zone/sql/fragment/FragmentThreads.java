@@ -66,7 +66,7 @@ public final class FragmentThreads implements Executor, AutoCloseable {
     });
   }
 
-  /** Grows while this thread does not run. */
+  /** A time whose differences tell how long this thread has not been running. */
   private long notRunningNanos() {
     return node.ticker().nanos() - threadNanos();
   }

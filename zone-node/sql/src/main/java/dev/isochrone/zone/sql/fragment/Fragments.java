@@ -32,8 +32,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs fragments on the replicas of this node, page by page. It keeps a fragment between its pages
- * only to save the decoding. Thread-safe; never blocks.
+ * Runs fragments on the replicas of this node. A <b>fragment</b> is a part of a query's plan above
+ * one scan, and runs in <b>pages</b> of about 25 ms. Each call names the keys that are left, so the
+ * node needs no state; it keeps a fragment between its pages only to save the decoding.
+ * Thread-safe; never blocks.
  */
 public final class Fragments implements FragmentServer {
   /** Other queries wait for at most a few pages. */
@@ -146,7 +148,10 @@ public final class Fragments implements FragmentServer {
         : new RegionMerge(calls, threads, fragment, call, deadline).run();
   }
 
-  /** A mark takes the fragment's place, and also stops calls that arrive later. */
+  /**
+   * Replaces the fragment by a cancelled one without bytes, which also stops calls that arrive
+   * later.
+   */
   @Override
   public Step<Reply> cancel(int partition, Call.FragmentId id) {
     Kept mark = new Kept(Bytes.EMPTY);

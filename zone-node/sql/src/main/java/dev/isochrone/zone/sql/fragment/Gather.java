@@ -43,9 +43,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fragment on its way through the homes of a table, as its gateway sees it. Each home has a rest
- * of pieces, and at most one call under way. Only a reply that is accepted shortens the rest, so no
- * row counts twice, whatever fails and is routed again. Not thread-safe.
+ * Runs a fragment, a part of a query's plan, in all homes of a table, and collects the outputs at
+ * the gateway. Not thread-safe.
+ *
+ * <p>For each home it keeps the <b>rest</b>: the pieces, or ranges of keys, that are not read yet.
+ * A home has at most one call under way. Only a reply that is accepted shortens the rest, so no row
+ * counts twice, whatever fails and is routed again.
  */
 public final class Gather {
   private static final Duration CALL_MAX = RegionMerge.TIME_MAX.plusSeconds(2);
@@ -57,7 +60,7 @@ public final class Gather {
     final Origin origin;
     List<Piece> rest = new ArrayList<>();
 
-    /** The call under way has so many of the first pieces. */
+    /** How many of the first pieces of the rest the call under way has. */
     int sent;
 
     volatile @Nullable Step<Reply> reply;
@@ -79,6 +82,7 @@ public final class Gather {
 
   private final List<AtHome> homes = new ArrayList<>();
   private final Optional<HlcTimestamp> copiesAt;
+  /** The homes whose copies are read in this region; empty for a strong read. */
   private final Set<Origin> copied = new TreeSet<>();
   private int turn;
   private volatile boolean isClosed;
@@ -128,7 +132,10 @@ public final class Gather {
     return Iterables.concat(List.of(computation.table()), computation.colocated());
   }
 
-  /** The next outputs; none at the end. Unless the caller has a limit, the calls for more begin. */
+  /**
+   * The next outputs; none at the end. Unless the query limits its rows, this also starts the calls
+   * for further outputs.
+   */
   public CompletableFuture<Outcome<List<Bytes>>> next(TimeLimit deadline) {
     return view.statement(() -> exchange(deadline));
   }

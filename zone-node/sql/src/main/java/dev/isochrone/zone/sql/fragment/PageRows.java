@@ -39,7 +39,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of one page of a fragment, from a snapshot of a leader's store. Not thread-safe. */
+/**
+ * Feeds a fragment, a part of a query's plan, with the rows of one page, from a snapshot of a
+ * replica's store. Not thread-safe.
+ *
+ * <p>It reads the call's <b>pieces</b>, which are ranges of keys, in batches until the page's time
+ * is over. The fragment may stop within a batch. So a batch counts as read only when the next one
+ * begins, or when {@code reply} knows where the page has ended. The reply has the remaining pieces,
+ * and digests of the keys that were read if the transaction validates them.
+ */
 final class PageRows implements Partition {
   /** The clock is read after so many rows. */
   private static final int CLOCK_INTERVAL = 16;
@@ -80,19 +88,27 @@ final class PageRows implements Partition {
 
   private List<RowBytes> batch = List.of();
 
-  /** The versions behind the batch, also those without a document. The page may end among them. */
+  /**
+   * The versions of the present batch, also those without a document. They don't count as read yet,
+   * because the page may end among them.
+   */
   private final List<KeyedRow> unsettled = new ArrayList<>();
 
   private final Map<Integer, ColocatedRows> colocated = new HashMap<>();
 
   private Digest digest = Digest.ZERO;
+  /** The latest time of the versions and deletions that the page depends on. */
   private HlcTimestamp since;
   private boolean hasBegun;
   private long examined;
   private long rowsRead;
   private long checks;
 
-  /** After the end, it returns no further rows. */
+  /**
+   * Prepares a page.
+   *
+   * @param end after this time it returns no further rows, though it always makes a first step
+   */
   PageRows(
       Source source, Call.Compute call, TimeLimit end, Supplier<Optional<Refusal>> checkWanted) {
     this.source = source;
@@ -235,7 +251,7 @@ final class PageRows implements Partition {
     }
   }
 
-  /** Ends the page. */
+  /** Ends the page at the last row that the fragment has used, and puts the unread keys back. */
   Reply.Computed reply(Fragment.Page page) {
     if (cursor != null) {
       boolean endsInBatch = page.unread() > 0 || page.unfinished() > 0;

@@ -23,8 +23,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the pages of a fragment at the partitions of this region, several at once, and merges their
- * outputs. The pieces of a page that fails stay in the rest. Not thread-safe; never blocks.
+ * Runs a fragment, a part of a query's plan, at the partitions of this region, and merges their
+ * outputs. Not thread-safe; never blocks.
+ *
+ * <p>It works in <b>rounds</b>, each of which asks several leaders at once for a <b>page</b>: the
+ * output of a short run. The ranges of keys that are not read yet, the <b>rest</b>, go back to the
+ * caller with the reply. The ranges of a page that fails stay in the rest.
  */
 final class RegionMerge {
   static final Duration TIME_MAX = Duration.ofSeconds(3);
@@ -48,7 +52,7 @@ final class RegionMerge {
   private final TimeLimit lastRound;
   private final TimeLimit deadline;
 
-  /** Without their rests and outputs. */
+  /** The replies so far, without their rests and outputs. */
   private final List<Reply.Computed> pages = new ArrayList<>();
 
   private List<Piece> rest;
@@ -71,7 +75,10 @@ final class RegionMerge {
     this.moment = call.moment();
   }
 
-  /** A first read chooses the moment of the others, so it runs alone. */
+  /**
+   * Runs the next round. The first read of a snapshot chooses the moment of all others, so it runs
+   * alone.
+   */
   Step<Reply> run() {
     List<List<Piece>> all = Piece.pages(rest);
     List<List<Piece>> round =
@@ -132,7 +139,10 @@ final class RegionMerge {
         });
   }
 
-  /** A piece that needs further pages is halved while threads are idle. */
+  /**
+   * Accepts a page. While threads are idle, it halves the ranges that are left, so that the next
+   * round has more pages.
+   */
   private void add(Reply.Computed page, int roundSize) {
     boolean hasIdleThreads =
         roundSize < FragmentThreads.COUNT && call.job().rowsMax() == Long.MAX_VALUE;
@@ -167,7 +177,10 @@ final class RegionMerge {
     return outputs.stream().mapToLong(Bytes::length).sum();
   }
 
-  /** Too many rows are not validated, so their digests need not travel. */
+  /**
+   * Combines the pages. A transaction that has read too many rows does not validate them, so their
+   * digests need not travel.
+   */
   private Reply reply() {
     long rowsRead = rowsRead();
     return new Reply.Computed(

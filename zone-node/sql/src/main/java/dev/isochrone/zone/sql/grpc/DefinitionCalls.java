@@ -34,7 +34,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Calls the controllers for DDL, and repeats calls whose answers get lost. Thread-safe. */
+/**
+ * Calls the controllers for DDL, and repeats calls whose answers get lost. Thread-safe.
+ *
+ * <p>A change of tables has three steps: a <b>probe</b> makes sure that the other regions can take
+ * part, the controllers change the directory, and the caller waits until the nodes know the change
+ * and its fence has ended. The change names its <b>basis</b>, a digest of the tables for which it
+ * was planned, and fails if they have changed.
+ */
 record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   private static final String WITHOUT_CONTROLLERS =
       "this cluster has no controllers; its tables are defined in the cluster file of its nodes";
@@ -146,7 +153,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
             .fold(done -> Optional.empty(), Optional::of);
   }
 
-  /** After a refusal for an outdated basis, this node has newer tables for the next attempt. */
+  /**
+   * Returns the outcome. If that is a refusal for an outdated basis, it first waits until this node
+   * has newer tables for the next attempt.
+   */
   <A> Outcome<A> onBasis(StoredTables basis, Waiter waiter, Outcome<A> outcome) {
     if (outcome instanceof Outcome.Refused<A> refused
         && refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
@@ -159,8 +169,9 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   }
 
   /**
-   * Repeats a command until its outcome is certain. A refusal after a lost answer proves nothing,
-   * unless the directory gave it.
+   * Repeats a command until its outcome is certain, or the time is over. If an answer was lost, a
+   * later refusal proves nothing unless the directory itself gave it, so the result is then
+   * unknown.
    */
   <Q, A> Outcome<A> insist(MethodDescriptor<Q, A> method, Q request, Waiter waiter) {
     AtomicReference<Optional<Refusal>> unknown = new AtomicReference<>(Optional.empty());

@@ -51,7 +51,7 @@ import java.util.function.IntConsumer;
 
 /** Divides the calls for deleted rows among the partitions that have them. Not thread-safe. */
 record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
-  /** A range has three keys. */
+  /** A range has up to three keys: its prefix and two bounds. */
   private static final int RANGES_PER_CALL = Routes.KEYS_PER_CALL / 3;
 
   private record Partition(Region region, int id) {}

@@ -44,7 +44,7 @@ final class DirectorySpread {
     node.controllers().onChange(() -> waits.forEach(DirectorySpread::check));
   }
 
-  /** That of the global directory, as far as this node knows. */
+  /** The version of the global directory, as far as this node knows. */
   long version() {
     return node.controllers().newestCopy().map(FetchedDirectory::globalVersion).orElse(0L);
   }

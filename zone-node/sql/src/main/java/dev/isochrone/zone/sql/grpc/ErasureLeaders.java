@@ -54,7 +54,7 @@ final class ErasureLeaders {
   private final Waiter waiter;
   private final LongWork.Task task;
 
-  /** The position of the node that has answered last, among the same candidates. */
+  /** For each list of candidates, the position of the node that has answered last. */
   private final Map<List<NodeEntry>, Integer> lastTurns = new ConcurrentHashMap<>();
 
   /** A request that one of these nodes answers. */

@@ -39,7 +39,21 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Takes a staged commit through its steps at the controllers. A timer renews it meanwhile. */
+/**
+ * Takes a staged commit through its steps at the controllers. A timer renews the commit meanwhile,
+ * because the controllers roll back a silent one.
+ *
+ * <pre>
+ *   step      effect                                                          then the phase is
+ *   stage     closes or reopens tables, or creates hidden ones; repeatable
+ *   decide    stores the change unseen; from here on the commit can't fail    PATCHING
+ *   seal      stops strong reads, once the patches are applied                PATCHED
+ *   publish   shows the change, and opens the tables                          PUBLISHED
+ * </pre>
+ *
+ * <p>A commit without patches skips "decide", and its publication decides. After a step, the commit
+ * usually waits for a fence. An answer names what the fence still waits for.
+ */
 final class GrpcCommit implements DirectoryChanges.Commit {
 
   /** After so many errors, another node gets its turn at the patches. */
@@ -59,7 +73,9 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   private final Waiter waiter;
   private final Map<Integer, TableName> closed = new ConcurrentHashMap<>();
   private final Set<LoadState.Role> roles = EnumSet.noneOf(LoadState.Role.class);
+  /** The regions that have shown by a fence that they can take part. */
   private final Set<Region> probed = new HashSet<>();
+  /** The controllers' last answer. */
   private volatile StepCommitAnswer last = StepCommitAnswer.getDefaultInstance();
   private volatile Optional<Refusal> failure = Optional.empty();
   private int steps;
@@ -88,7 +104,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     return fencedAt();
   }
 
-  /** Tries a fence that closes nothing, if the tables need further regions. */
+  /**
+   * Before tables are closed, tries a fence that closes nothing, if they need regions that were not
+   * probed yet. So a region that is away fails the commit before it blocks any writer.
+   */
   private void probe(List<TableSpec> tables) {
     List<Region> regions = calls.otherHolders(ids(tables));
     if (!probed.containsAll(regions)) {
@@ -143,6 +162,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     if (hidden.size() < tables.size()) {
       throw SqlErrors.of(ROLLED_BACK);
     }
+    // The tables that were just created come last.
     return hidden.subList(hidden.size() - tables.size(), hidden.size());
   }
 
@@ -211,7 +231,11 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     return true;
   }
 
-  /** An attempt whose answer was lost may still be on its way, so a rollback decides. */
+  /**
+   * Handles a refused decision: returns if the commit is decided nevertheless, and throws
+   * otherwise. An attempt whose answer was lost may still be on its way, so this sends a rollback,
+   * whose answer tells the outcome.
+   */
   private void requireDecidedDespite(Refusal refusal) {
     if (refusal.code() == RefusalCode.LOCKED) {
       throw SqlErrors.of(refusal);
@@ -265,7 +289,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     }
   }
 
-  /** After a failover, the controllers answer either step with PATCHING. */
+  /**
+   * Takes the next step after the decision: applies the patches and seals, or publishes. After a
+   * failover, the controllers answer either step with PATCHING, so the patches are applied again.
+   */
   private void advance(Runnable applyPatches) {
     if (last.getPhase() == Phase.PHASE_PATCHING) {
       awaitHere();
@@ -281,8 +308,9 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   }
 
   /**
-   * The seal's fence waits until all regions have the patches, and other transactions wait with it.
-   * So the fence of an empty commit does most of that before, while the tables are open.
+   * Waits until the other regions have the applied patches, while the tables are still open. The
+   * seal's fence waits for the same, but keeps other transactions waiting with it. So the fence of
+   * an empty commit does most of that waiting beforehand.
    */
   private void awaitShipped() {
     GrpcCommit empty = new GrpcCommit(calls, renewed, calls.newId(), waiter.uncancellable());

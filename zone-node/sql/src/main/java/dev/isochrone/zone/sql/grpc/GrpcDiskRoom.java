@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Both ends of the question for room. A silent node counts as having it. Thread-safe. */
+/**
+ * Both ends of the call that asks a node whether its disk has room for more rows. A silent node
+ * counts as having room. Thread-safe.
+ */
 record GrpcDiskRoom(NodeParts node) implements DiskRoom {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
   private static final int REPLICAS = 3;

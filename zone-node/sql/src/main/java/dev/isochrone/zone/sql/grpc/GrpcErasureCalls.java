@@ -123,7 +123,10 @@ final class GrpcErasureCalls implements ErasureCalls {
     SqlErrors.throwIfRefused(waiter.await(ErasureFeature.markDropped(node, children, List.of())));
   }
 
-  /** A dropped view is no child, because it returns without its rows. */
+  /**
+   * The dropped tables whose foreign keys referred to this one. A dropped materialized view does
+   * not count, because an undrop brings it back without its rows.
+   */
   private List<TableSpec> droppedChildren(TableSpec parent) {
     List<TableSpec> kept = directory().sqlTables().kept();
     return kept.stream()
@@ -217,7 +220,8 @@ final class GrpcErasureCalls implements ErasureCalls {
           "no home of this residency domain can have these rows; erase them in their own");
     }
     long rows = 0;
-    // Backups date a multi-master version by its arrival, which can be after the first pass.
+    // A multi-master table gets two passes. Backups date its versions by their arrival, which can
+    // be after the first pass.
     for (Region home :
         table.placement().locality().isHomed() ? regions : Iterables.concat(regions, regions)) {
       do {
@@ -236,8 +240,9 @@ final class GrpcErasureCalls implements ErasureCalls {
   }
 
   /**
-   * DDL on any table raises the home version, too. This node can judge only the versions that it
-   * knows.
+   * Whether the table's rows may have moved since the erasure began. A leader's other home version
+   * proves no move, because DDL on any table raises it, too. But this node can judge only the
+   * versions that it knows, so an unknown one counts as a move.
    */
   private boolean mayHaveMoved(TableSpec table, int leaderVersion) {
     Routes routes = new Routes(directory());

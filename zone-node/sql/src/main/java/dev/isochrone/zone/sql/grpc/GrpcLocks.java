@@ -36,7 +36,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Both ends of {@code isochrone.internal.v1.SqlLocks}, and the keepers by a node's directory. */
+/**
+ * Carries the claims of table and advisory locks between nodes: both ends of {@code
+ * isochrone.internal.v1.SqlLocks}. It also tells the lock protocol which nodes and regions there
+ * are, by this node's directory.
+ */
 final class GrpcLocks implements LockEnvironment {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 

@@ -83,6 +83,8 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
       for (PartitionEntry partition : home.layout().partitions()) {
         if (!partition.isMerging()) {
           var request = request(routes, home, partition).setPrefix(prefix);
+          // A position is "transaction/record", and "~" sorts after "/", so this skips all records
+          // of the transaction.
           partitions.add(
               pages(directory, home, request.setAfter(after.isEmpty() ? "" : after + "~")));
         }
@@ -243,7 +245,11 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     return Step.all(calls.stream());
   }
 
-  /** Late writes end the history of all regions but the heir. If that is away, the home answers. */
+  /**
+   * The partition to ask for a record's past: that of the heir, because late writes end the history
+   * in all other regions. If the heir is failed over, departs or does not hold the row, the home
+   * answers.
+   */
   private static OriginPartition atHeir(Routes routes, LocatedRow row, Entry entry) {
     return entry
         .heir()

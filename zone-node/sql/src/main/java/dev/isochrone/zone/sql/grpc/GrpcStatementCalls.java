@@ -65,8 +65,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Both ends of the calls by which a statement travels to its only home, a query to its leader, and
- * the work of DDL on rows to other residency domains.
+ * Both ends of the calls by which nodes run SQL for each other:
+ * <ul>
+ * <li>a statement whose rows all have one other home travels to that region
+ * <li>a query travels to the node that leads this region's partitions
+ * <li>the work of DDL on rows travels to the other residency domains
+ * </ul>
  */
 final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private static final int THREADS_MAX = 64;
@@ -325,6 +329,7 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
                 () -> isCurrent(request)));
   }
 
+  /** Whether a forwarded statement is recent enough, and was sent with this node's directory. */
   private boolean isCurrent(RunStatementRequest request) {
     long ageMillis = node.clock().now().millis() - new HlcTimestamp(request.getClock()).millis();
     return ageMillis < AGE_MAX.toMillis()
@@ -332,7 +337,10 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
         && !threads.isShutdown();
   }
 
-  /** So the commits of a session have growing times, wherever they run. */
+  /**
+   * Advances this node's clock to the other one's, so the commits of a session have growing times,
+   * wherever they run.
+   */
   private void observe(long clock) {
     var _ = node.clock().observe(new ClockReading(new HlcTimestamp(clock)));
   }
@@ -341,6 +349,7 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     return node.controllers().newestCopy().map(FetchedDirectory::globalVersion).orElse(0L);
   }
 
+  /** How many audit levels this node records. A node that records fewer than the sender refuses. */
   private int auditLevels() {
     return (int) Stream.of(AuditLevel.values()).filter(access.audit()::records).count();
   }

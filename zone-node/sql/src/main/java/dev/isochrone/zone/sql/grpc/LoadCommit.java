@@ -39,8 +39,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A staged commit until an upgrade is finalized: one load, which replaces every table that it
- * closes. A timer renews the load.
+ * Stands in for a staged commit while the format level has none, until an upgrade is finalized. It
+ * runs as one load, so it can only replace all rows of every table that it closes, and refuses
+ * anything else. A timer renews the load.
  */
 final class LoadCommit implements DirectoryChanges.Commit {
   private final DefinitionCalls calls;
@@ -49,7 +50,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
   private final Set<LoadCommit> renewed;
   private final Waiter waiter;
 
-  /** By the ids of the tables that they replace. */
+  /** The definitions of the replacements, by the ids of the tables that they replace. */
   private final Map<Integer, TableSpec> successors = new ConcurrentSkipListMap<>();
 
   private String id;
@@ -73,7 +74,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
     return id;
   }
 
-  /** The tables are the successors. A further begin adds them to the load. */
+  /**
+   * Closes tables, which are given with the definitions of their replacements. A further call
+   * begins the load again, which adds them to it.
+   */
   @Override
   public HlcTimestamp close(List<TableSpec> tables) {
     checkOpen();
@@ -95,7 +99,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
     return node.clock().now();
   }
 
-  /** The engine compares the definitions once the tables are closed, so any basis will do. */
+  /**
+   * Begins the load, with the present tables as its basis. Any basis will do, because the engine
+   * compares the definitions once the tables are closed.
+   */
   private Outcome<LoadAnswer> begin() {
     SqlTables basis = node.directory().get().sqlTables();
     BeginLoadRequest begin =
@@ -143,7 +150,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
     }
   }
 
-  /** If the rollback gets lost, the controllers end the load for its silence. */
+  /**
+   * Renews the load, or rolls it back if its connection has been idle for too long. If the rollback
+   * gets lost, the controllers end the load for its silence.
+   */
   void renewOrExpire() {
     if (waiter.idleFor().compareTo(TransactionLimits.AGE_MAX) >= 0) {
       isExpired = true;
@@ -207,7 +217,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
     }
   }
 
-  /** A node that lags refuses the next statements on these tables, but only for a moment. */
+  /**
+   * Waits until the nodes know that the load has ended. A node that lags refuses the next
+   * statements on these tables, but only for a moment, so a timeout is ignored.
+   */
   private void awaitEnd() {
     BooleanSupplier hasEnded =
         () ->

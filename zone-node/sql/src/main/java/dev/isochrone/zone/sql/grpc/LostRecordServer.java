@@ -45,7 +45,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A leader's end of one call of {@code LostRecords}. It may block on the disk. */
+/**
+ * A leader's end of one call of {@code LostRecords}, by which another node finds, reads and settles
+ * the conflict records of lost transactions. It may block on the disk.
+ *
+ * <p>Records are returned in the order of their <b>position</b>: a text of the commit time, a hash
+ * of the commit, and a hash of the record's id. So the records of one transaction are neighbours. A
+ * lost version's <b>base</b> is the version that it had replaced.
+ */
 record LostRecordServer(
     Routes routes, Region region, PartitionReplica leader, LostRecordsRequest request) {
   private static final int PAGE_BYTES_MAX = 1 << 20;
@@ -79,6 +86,10 @@ record LostRecordServer(
         .build();
   }
 
+  /**
+   * The records with the least positions so far. {@code end} is the least position that did not
+   * fit.
+   */
   private static final class Page {
     final NavigableMap<String, LostRecord> records = new TreeMap<>();
     @Nullable String end;
@@ -123,7 +134,10 @@ record LostRecordServer(
     } while (records.size() == READ_AT_ONCE);
   }
 
-  /** A commit in one partition has no id in its cause, so only its time and region name it. */
+  /**
+   * The position of a record. A commit in one partition has no id in its cause, so only its time
+   * and region name it.
+   */
   private static String positionOf(ConflictRecord record) {
     RowVersion lost = record.loser();
     Bytes cause = lost.cause().id();
@@ -178,7 +192,12 @@ record LostRecordServer(
     return answer.build();
   }
 
-  /** The version that the lost one had replaced, unless the row has certainly changed since. */
+  /**
+   * The version that the lost one had replaced, unless the row has certainly changed since.
+   *
+   * @param previous the time of that version if it was lost too, and otherwise 0. A lost one counts
+   * only once it has been replayed
+   */
   private Optional<RowVersion> base(ConflictRecord record, long previous, Optional<RowVersion> row)
       throws RefusedException {
     if (previous == 0) {
@@ -196,7 +215,10 @@ record LostRecordServer(
     return leader.records().conflict(new ConflictId(record.key(), stamp)).orThrow();
   }
 
-  /** This region need not be the home of the rows. */
+  /**
+   * Searches this replica's history for the base of each record, and for whether the heir has
+   * completed its commit. This region need not be the home of the rows.
+   */
   LostRecordsAnswer recall() throws RefusedException {
     LostRecordsAnswer.Builder answer = LostRecordsAnswer.newBuilder();
     for (int i = 0, bytes = 0; i < request.getRecordCount() && bytes < PAGE_BYTES_MAX; i++) {

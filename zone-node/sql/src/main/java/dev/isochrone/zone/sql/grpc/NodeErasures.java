@@ -209,8 +209,8 @@ final class NodeErasures implements AutoCloseable {
     }
 
     /**
-     * Views need no grant, or any reader could stop an erasure. Those that the caller can't refresh
-     * are emptied.
+     * The grants that an erasure needs on its tables. Views need no grant, or any reader could stop
+     * an erasure. Views that the caller can't refresh are emptied.
      */
     private List<Demand> demandsOf(Reach reach, boolean isPreview) {
       RowDemands rows = new RowDemands(context.gateway().directory(), caller.clock());
@@ -267,8 +267,9 @@ final class NodeErasures implements AutoCloseable {
   }
 
   /**
-   * An erasure ends when its caller cancels the call, but goes on beyond the call's deadline. The
-   * caller's deadline expires a moment earlier than this node's, and cancels the call too.
+   * Throws if the caller has cancelled the erasure. An erasure goes on beyond the call's deadline.
+   * But the caller's deadline expires a moment earlier than this node's, and cancels the call too,
+   * so a cancellation in the last second is ignored.
    */
   private void checkAwaited(Context call) {
     checkOpen();
