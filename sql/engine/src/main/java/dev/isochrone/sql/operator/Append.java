@@ -14,8 +14,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The rows of a partitioned table. Each input reads one partition, and all fill the same slots. A
- * cursor leaves out the partitions that the present values of its conditions rule out.
+ * Returns the rows of a table with {@code PARTITION BY}. Each input reads one partition, and all
+ * inputs fill the same value slots. Each time that the node opens, it evaluates the conditions on
+ * the partitioning column, such as {@code day = $1}, and skips the partitions that can have no
+ * matching row.
  *
  * @param partitions one for each input
  */

@@ -17,11 +17,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first phase of an {@link Aggregate} over the batches of a page. It never spills, because the
- * page ends with the group that fills it.
+ * Runs the first phase of an {@link Aggregate} at a partition, on whole batches of rows instead of
+ * single rows.
+ *
+ * <p>A partition answers a query in <b>pages</b> of limited size, and one instance groups the rows
+ * of one page. It never spills to a file, because the page ends with the row whose new group fills
+ * it.
  */
 final class BatchGroups {
-  /** One call, with its rows and arguments in the last batch. */
+  /**
+   * One aggregate call, such as {@code sum(x) FILTER (WHERE y)}. It keeps the rows of the last
+   * batch that have passed the filter, and the call's arguments for them.
+   */
   private static final class Input {
     private final @Nullable Kernel filter;
     private final List<Kernel> operands;
@@ -49,7 +56,7 @@ final class BatchGroups {
   private final Function<@Nullable Object[], Groups.Group> start;
   private final Map<List<@Nullable Object>, Groups.Group> groups = new LinkedHashMap<>();
 
-  // Of the last batch.
+  // These three fields describe the last batch, by the positions of its rows.
   private final Groups.Group[] groupOfRow = new Groups.Group[Batch.ROWS_MAX];
   private Vector[] keys = {};
   private Vector[] dependents = {};
@@ -60,6 +67,7 @@ final class BatchGroups {
     this.start = start;
   }
 
+  /** Reads the page to its end, and returns its groups. */
   Iterator<Groups.Group> of(Batches batches) {
     List<Kernel> keyKernels = Kernel.of(node.keys(), run);
     List<Kernel> dependentKernels = Kernel.of(node.dependents(), run);
@@ -69,6 +77,7 @@ final class BatchGroups {
       dependents = Kernel.evaluateAll(dependentKernels, batch);
       inputs.forEach(input -> input.evaluate(batch));
     });
+    // Without GROUP BY, all rows belong to one group, which exists even if there is no row.
     if (node.keys().isEmpty()) {
       Arrays.fill(groupOfRow, groups.computeIfAbsent(List.of(), any -> start.apply(new Object[0])));
     }
@@ -81,7 +90,10 @@ final class BatchGroups {
     return groups.values().iterator();
   }
 
-  /** Finds the group of each row, and returns the first row that is beyond the page. */
+  /**
+   * Finds or starts the group of each row. Returns the position of the first row that is beyond the
+   * page, or {@code Batch.ROWS_MAX} if the page takes the whole batch.
+   */
   private int assign(Batch batch, Batches batches) {
     for (int i = 0; i < batch.count(); i++) {
       int row = batch.row(i);

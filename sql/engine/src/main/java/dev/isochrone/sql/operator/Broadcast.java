@@ -12,7 +12,9 @@ import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
 /**
- * The right side of a join, whose rows have come with the fragment.
+ * The right side of a join that runs at the partitions. The gateway has put the rows of that side
+ * into a hash table, and has sent the table along with the <b>fragment</b>: the part of the plan
+ * that the partitions run.
  *
  * @param scalars the values that the table's keys must equal
  * @param isUnique whether no two rows have equal keys
@@ -24,8 +26,10 @@ public record Broadcast(HashTable table, List<Scalar> scalars, boolean isUnique)
   }
 
   /**
-   * Adds to the batches as much of a join as they can do. With unique keys, that is the whole join.
-   * Otherwise they only drop the rows whose hash has no partner.
+   * Adds a step to the batches of the left side, which does as much of the join as is possible for
+   * whole batches. With unique keys, that can be the whole join. Otherwise an inner join only drops
+   * the rows whose hash has no partner, and an outer join does nothing. The caller then joins row
+   * by row.
    *
    * @param conditions what a pair must meet besides the keys
    * @return whether the batches have the join's result
@@ -52,6 +56,10 @@ public record Broadcast(HashTable table, List<Scalar> scalars, boolean isUnique)
     return isWhole;
   }
 
+  /**
+   * Adds the columns of each row's only partner to the batch. An inner join drops the rows without
+   * a partner.
+   */
   private void addPartners(Batch batch, Vector[] values, boolean isOuter, Execution run) {
     List<ValueSlot> slots = table.slots();
     Vector[] columns = new Vector[slots.size()];

@@ -16,11 +16,20 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a catalog table that have certain values in one of its {@link SystemTable#keys}. */
+/**
+ * Returns the rows of a catalog table that have certain values in one of its {@link
+ * SystemTable#keys}.
+ *
+ * <p>Catalog rows are computed on demand. A join opens this node for each outer row, so the node
+ * asks the table's source only for new values, and keeps the rows for the rest of the run.
+ */
 public record CatalogLookup(
     SystemTable table, List<ValueSlot> outputs, ValueSlot column, IndexPath.Equality equality)
     implements Node {
-  /** A source may compute more rows than it is asked for. After so many, one pass is cheaper. */
+  /**
+   * A source may compute more rows than it is asked for. Once it has computed so many, it is
+   * cheaper to ask for the whole table once.
+   */
   private static final int COMPUTED_ROWS_MAX = 5_000;
 
   /** The rows of one run, by their keys. */
@@ -44,6 +53,7 @@ public record CatalogLookup(
         run);
   }
 
+  /** Adds the rows of these new keys to {@code found}, or else all rows that it still lacks. */
   private void find(Found found, Set<Object> keys, Execution run) {
     int position = outputs.indexOf(column);
     found.isWhole = found.computed > COMPUTED_ROWS_MAX;

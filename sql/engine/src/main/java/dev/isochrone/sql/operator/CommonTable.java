@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query of a {@code WITH} clause. Its uses share its rows, which it computes as far as they are
- * read. It changes only during planning.
+ * A query of a {@code WITH} clause. All uses of its name share its rows, which it computes only as
+ * far as they are read. This object changes only during planning.
  */
 public final class CommonTable {
   private final String name;
@@ -39,7 +39,7 @@ public final class CommonTable {
     return new Use(this, outputs);
   }
 
-  /** Notes that the scope of its name has ended. */
+  /** Notes that the scope of its name has ended, so that no further use can follow. */
   public void onScopeEnd() {
     hasAllUses = true;
   }
@@ -72,7 +72,10 @@ public final class CommonTable {
     }
   }
 
-  /** The rows for the current values of the outer slots. */
+  /**
+   * Keeps the rows that the uses have read so far. If the query reads values of an outer query, and
+   * these have changed, it drops the rows and starts again.
+   */
   private final class Rows {
     private final Execution run;
     private final List<ValueSlot> slots = plan.outputs();

@@ -19,11 +19,21 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Announces the tables, indexes and homes that a weak read may need. Entries and rows replicate
- * apart, so the store must choose one moment for all of them before the first read.
+ * Announces the tables, indexes and homes that a weak read may need. A weak read uses the region's
+ * local copies. Index entries and rows replicate separately, so the store must choose one moment
+ * for all of them before the first read.
+ *
+ * <p>A home whose copy lags makes that moment old. So a query of one tenant, such as {@code WHERE
+ * tenant_id = 7}, first tries a moment of only the <b>recent</b> homes: those that don't lag.
+ *
+ * @param ordered the paths by which some of the scans may read in the order of an index
  */
 record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) {
-  /** Only a read at the moment shows where a tenant is. So leaving homes out is an attempt. */
+  /**
+   * Announces the recent homes if they have all tenants of the query, and otherwise all homes. Only
+   * a read at the chosen moment shows where a tenant is, so the first announcement is an attempt
+   * that may be given up.
+   */
   void announce() {
     boolean isWorthTrying =
         tenants(scans)
@@ -35,7 +45,12 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     }
   }
 
-  /** A subquery can name a tenant, so its scans come first. The run must not keep its result. */
+  /**
+   * Whether all tenants of the query are in recent homes. A subquery can supply a tenant's id, so
+   * the scans are checked in reverse, those of subqueries first. The check has its own {@code
+   * Execution}, because the real run must not keep a subquery's result from a moment that is given
+   * up.
+   */
   private boolean areTenantsRecent() {
     Execution trial = run.fresh();
     try {
@@ -47,7 +62,10 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     }
   }
 
-  /** Each search asks the near home, however old its copy is. */
+  /**
+   * The homes of a table whose copies don't lag. The home of this region counts however old its
+   * copy is, because each search for a row asks it.
+   */
   private List<String> recentHomes(Table table) {
     String near = TableScan.reader(run).homesOf(table).near();
     return table.homes().stream()
@@ -59,6 +77,10 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
         .toList();
   }
 
+  /**
+   * The ranges to announce, if the tenants of each table are in the given homes. The hidden tables
+   * of indexes are announced without ranges.
+   */
   private Map<TableSpec, List<ScanRange>> reads(Function<Table, List<String>> homes) {
     Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
     List<IndexPath> paths = new ArrayList<>(ordered);
@@ -81,7 +103,11 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     return reads;
   }
 
-  /** A partition key names its home under any rule. */
+  /**
+   * The ranges to announce for a scan without a tenant. If it is the only scan, and reads by fixed
+   * partition keys, these keys are announced: a partition key names its home under any rule for
+   * homes. Otherwise the ranges of whole homes are announced.
+   */
   private List<ScanRange> rangesOf(TableScan scan) {
     boolean isByKey =
         scans.size() == 1
@@ -92,6 +118,7 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     return isByKey ? scan.ranges(run) : scan.homeRanges(run);
   }
 
+  /** For each scan that takes its homes from certain rows, such as a tenant: those rows. */
   private static Stream<ScanHomes.OfRows> tenants(List<TableScan> some) {
     return some.stream()
         .flatMap(scan -> scan.knownHomes().stream())

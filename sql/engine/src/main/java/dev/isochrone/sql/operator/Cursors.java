@@ -36,7 +36,7 @@ public final class Cursors {
     };
   }
 
-  /** The same for rows whose memory is free after the last one. */
+  /** Loads rows into slots, and clears their memory account after the last row. */
   static Cursor over(
       Iterator<@Nullable Object[]> rows,
       List<ValueSlot> slots,
@@ -107,7 +107,7 @@ public final class Cursors {
     return ImmutableList.<T>builder().addAll(first).addAll(second).build();
   }
 
-  /** The first of each run of equal rows. */
+  /** Drops each sorted row that equals the row before it. */
   static Iterator<@Nullable Object[]> firsts(
       Iterator<@Nullable Object[]> sorted, Comparator<@Nullable Object[]> order) {
     PeekingIterator<@Nullable Object[]> rows = Iterators.peekingIterator(sorted);

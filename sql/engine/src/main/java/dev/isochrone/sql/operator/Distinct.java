@@ -15,8 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first row for each value of the scalars, in the order of the input. When its memory is full,
- * it sorts the remaining rows by value, and their firsts back by position.
+ * Implements {@code DISTINCT}: returns the first row for each value of the scalars, in the order of
+ * the input.
+ *
+ * <p>It keeps the values that it has seen in a set. When its memory is full, it sorts the remaining
+ * rows by value, keeps the first row of each new value, and sorts these rows back by their
+ * positions in the input.
  */
 public record Distinct(Node input, List<? extends Scalar> scalars) implements Stage {
   @Override
@@ -30,6 +34,10 @@ public record Distinct(Node input, List<? extends Scalar> scalars) implements St
         () -> sortRest(rows, seen, memory, run));
   }
 
+  /**
+   * Handles the rows that remain when the set is full. Each sorted row has the output values, then
+   * the values of the scalars, and then its position in the input.
+   */
   private Cursor sortRest(Cursor rows, SeenRows seen, Memory.Account memory, Execution run) {
     List<ValueSlot> slots = outputs();
     int position = slots.size() + scalars.size();

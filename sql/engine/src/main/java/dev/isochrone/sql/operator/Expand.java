@@ -18,8 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls functions that return rows, for each row of its input. They advance together until the
- * longest has ended. Any other scalar counts as one row.
+ * Calls functions that return rows, such as {@code unnest} or {@code generate_series}, for each row
+ * of its input. Several functions advance together until the longest has ended, and the shorter
+ * ones give nulls meanwhile. Any other scalar counts as a function with one row.
  *
  * @param results one for each function
  * @param ordinality counts the rows of each call from 1

@@ -9,9 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes each {@code min} and {@code max} of a query from the first row of an ordered plan.
+ * Computes each {@code min} and {@code max} of a query from the first row of a plan that reads in
+ * the order of an index. For {@code max(id)}, that plan reads the index of {@code id} backward.
  *
+ * @param ordered one plan for each {@code min} or {@code max}
  * @param scalars the arguments, one for each plan and output
+ * @param fallback the ordinary aggregate, which runs if an ordered read is impossible or too costly
  */
 public record Extremes(List<Node> ordered, List<Scalar> scalars, Node fallback)
     implements Shortcut {

@@ -10,9 +10,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Two plans for the same partners of an outer row. The search computes its keys before it tests the
- * conditions that protect them, as in {@code b.kind = a.kind AND b.id = a.target::int}. Once that
- * has failed, the loop takes over, which fails only if the conditions as written do.
+ * Has two plans that find the same partners of an outer row: a fast one that can raise needless
+ * errors, and a slow one that can't.
+ *
+ * <p>The <b>search</b> computes its keys before it tests the conditions that protect them. In
+ * {@code b.kind = a.kind AND b.id = a.target::int}, it casts the target even if the kinds differ.
+ * Once the search has failed, the <b>loop</b> takes over for the rest of the run. The loop fails
+ * only if the conditions as written do.
  */
 public record Fallback(Node search, Node loop) implements Node {
   @Override
@@ -20,6 +24,8 @@ public record Fallback(Node search, Node loop) implements Node {
     AtomicBoolean hasFailed = run.once(this, AtomicBoolean::new);
     if (!hasFailed.get()) {
       try {
+        // Reads the first row inside the try block, because a cursor may compute its keys only
+        // then.
         Cursor rows = search.open(run);
         if (!rows.next()) {
           return () -> false;
@@ -35,8 +41,8 @@ public record Fallback(Node search, Node loop) implements Node {
   }
 
   /**
-   * Throws an error again, unless other values might have avoided it. That includes what a user's
-   * function raises.
+   * Throws an error again, unless it depends on the values that were evaluated. Such errors are
+   * those of the data, like a failed cast, and those that a user's function raises (class P0).
    */
   static void requireOfValue(SqlException error) {
     if (!error.isOfData() && !error.state().code().startsWith("P0")) {

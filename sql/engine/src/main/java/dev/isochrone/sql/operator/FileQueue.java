@@ -10,8 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the statement's file, in the order in which they were added. Many queues can grow at
- * once, because each writes small pieces. All records are added before the first one is read.
+ * A queue of records in the statement's spill file. All records are added before the first one is
+ * read, and they are read in the same order.
+ *
+ * <p>The queue buffers its records, and appends them to the file in small <b>pieces</b>, whose
+ * places it remembers. So many queues can grow in one file at once.
  */
 final class FileQueue {
   static final int PIECE_BYTES = 4 << 10;
@@ -25,7 +28,7 @@ final class FileQueue {
   private long bytes;
   private ByteWriter tail = new ByteWriter();
 
-  /** It uses only the file of this memory. */
+  /** Creates a queue in the file of this account. It counts no memory there. */
   FileQueue(Memory.Account memory) {
     this.memory = memory;
   }
@@ -33,6 +36,7 @@ final class FileQueue {
   /** Adds the record that a function writes, which must not be empty. */
   void add(Consumer<ByteWriter> record) {
     record.accept(tail);
+    // A large record has made the buffer large, so the buffer is replaced instead of reused.
     if (tail.size() >= 2 * PIECE_BYTES) {
       flush();
     } else if (tail.size() >= PIECE_BYTES) {
@@ -64,12 +68,12 @@ final class FileQueue {
     return boundCount == 0 && tail.size() == 0;
   }
 
-  /** What it has in the file. */
+  /** The size of its pieces in the file. */
   long bytes() {
     return bytes;
   }
 
-  /** What it takes to remember the pieces. */
+  /** The memory that it needs to remember the places of its pieces. */
   long directoryBytes() {
     return (long) Long.BYTES * bounds.length;
   }

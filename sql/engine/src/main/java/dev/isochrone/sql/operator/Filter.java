@@ -9,7 +9,10 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import java.util.List;
 
-/** The rows for which all conditions are true. */
+/**
+ * Returns the rows for which all conditions are true. If it runs for each row of a join, {@link
+ * Rescans} may replace the repeated reads of its input by a hash table.
+ */
 public record Filter(Node input, List<Scalar> scalars) implements Stage {
   public static Node of(Node input, List<Scalar> conditions) {
     return conditions.isEmpty() ? input : new Filter(input, conditions);

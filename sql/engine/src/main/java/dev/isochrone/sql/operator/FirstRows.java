@@ -14,10 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts below a limit, and reads only as far as it must: its input is ordered by the first keys
- * already. It collects all rows of the limit before it gives one, so the fallback can start afresh.
- * If later nodes drop rows and ask for more, as {@code SKIP LOCKED} does, it remembers the rows
- * that it has given, and the fallback skips them.
+ * Replaces the sort of {@code ORDER BY ... LIMIT}, and reads only as far as it must. Its input
+ * follows an index, and so is already ordered by the first sort keys. With an index on {@code a},
+ * {@code ORDER BY a, b LIMIT 10} reads ten rows and all further rows with the last value of {@code
+ * a}, and sorts only those.
+ *
+ * <p>If the {@link ReadBudget} ends first, the ordinary sort runs as the fallback. This node
+ * collects all rows of the limit before it gives one, so the fallback can usually start afresh. But
+ * later nodes may drop rows and ask for more, as {@code SKIP LOCKED} does. Therefore it remembers
+ * the rows that it has given, and skips them in the fallback.
  */
 public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Node fallback)
     implements Shortcut {
@@ -29,7 +34,10 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
         : fallback.open(run);
   }
 
-  /** Each batch ends where the ordered keys change, so that it can be sorted by itself. */
+  /**
+   * Divides the input into batches of at least the wanted number of rows. Each batch ends where the
+   * ordered keys change, so that it can be sorted by itself.
+   */
   private final class Batches {
     private final long wanted;
     private final Execution run;
@@ -41,10 +49,13 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
     private final Multiset<List<@Nullable Object>> given = HashMultiset.create();
     private final Memory.Account memory;
 
-    /** The row from which the input continues. */
+    /**
+     * The input's last row. Returning a batch overwrites the input's slots, so this row is loaded
+     * again before the input continues.
+     */
     private @Nullable Object[] current;
 
-    /** Whether that row begins the next batch. */
+    /** Whether {@code current} is in no batch yet, and so begins the next one. */
     private boolean isPending;
 
     private boolean isDone;
@@ -58,6 +69,7 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
       this.current = run.evaluate(input.outputs());
     }
 
+    /** The next sorted batch, or the rest of the fallback's rows; null at the end. */
     @Nullable Cursor next() {
       if (isDone) {
         return null;
@@ -76,7 +88,7 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
           Iterators.transform(sorter.sorted(), this::remember), slots, run, sorting);
     }
 
-    /** Returns false at the end of the input. */
+    /** Adds the next batch to the sorter. Returns false at the end of the input. */
     private boolean fill(Sorter sorter) {
       var order = SortKey.order(keys.subList(0, orderedKeys), slots.size(), run);
       @Nullable Object[] last = {};
@@ -95,6 +107,10 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
       return true;
     }
 
+    /**
+     * Notes a row as given. If memory is full, it lifts the budget instead, so that no fallback
+     * will run. That is impossible once the budget is spent.
+     */
     private @Nullable Object[] remember(@Nullable Object[] row) {
       if (!memory.isFull() || !budget.lift()) {
         given.add(Arrays.asList(memory.hold(row)).subList(0, slots.size()));

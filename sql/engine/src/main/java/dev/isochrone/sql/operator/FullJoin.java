@@ -17,10 +17,12 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * A join that keeps the rows without a partner of both sides.
+ * Implements {@code FULL JOIN}, which also keeps the rows of both sides that have no partner. It
+ * hashes the right side, runs a left join, and then returns the right rows that no left row has
+ * matched.
  *
  * @param scalars the conditions
- * @param position numbers the right rows, of which it notes those with a partner
+ * @param position a slot for the number of each right row, by which the matched rows are noted
  */
 public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot position)
     implements Node {

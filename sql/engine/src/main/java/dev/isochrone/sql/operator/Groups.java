@@ -21,13 +21,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an {@link Aggregate}. Calls with small states use a hash table; each time that it is
- * full, its states go to a sort, and are merged at the end. For other calls it sorts the rows, so
- * that only one group is in memory.
+ * Computes the groups for one run of an {@link Aggregate}. A <b>state</b> is the partial result of
+ * one call for one group, such as the sum so far.
+ *
+ * <p>If the states of all calls are small and can be merged, the groups are kept in a hash table.
+ * Each time that the table is full, its groups go to a sort, and the states with equal keys are
+ * merged at the end. For other calls the input rows are sorted by their keys, so that only one
+ * group is in memory.
  */
 final class Groups {
   private static final int GROUP_BYTES = 2 * SeenRows.ENTRY_BYTES;
 
+  /**
+   * One group.
+   *
+   * @param values its keys, and then its dependents: the values that the keys determine
+   * @param states one for each call
+   */
   @SuppressWarnings("ArrayRecordComponent")
   record Group(@Nullable Object[] values, List<AggregateCall.State> states) {}
 
@@ -134,6 +144,7 @@ final class Groups {
         states);
   }
 
+  /** Adds the current row to a group. The row has the calls' arguments, or else states to merge. */
   private void add(Group group, boolean areStates) {
     for (int i = 0; i < results.size(); i++) {
       if (areStates) {

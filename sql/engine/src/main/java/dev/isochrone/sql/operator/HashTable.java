@@ -21,9 +21,13 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows by the values of their keys. Immutable.
+ * The hash table of a join: encoded rows, found by the values of their keys. Immutable.
  *
- * @param keys read only these slots
+ * <p>It stores only the hash of each row's keys. A search loads each row with the wanted hash into
+ * the slots, and computes the keys again to compare them.
+ *
+ * @param slots take the values of a found row
+ * @param keys expressions that read only {@code slots}
  */
 public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys) {
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
@@ -69,7 +73,10 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     };
   }
 
-  /** The hash that a later search will ask for; empty if a value is null or fails. */
+  /**
+   * The hash that a later search for these values will ask for. Empty if a value is null, or can't
+   * be computed.
+   */
   OptionalInt hashOf(List<Scalar> values, Execution run) {
     try {
       @Nullable Object[] wanted = run.evaluate(values);

@@ -27,11 +27,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the conditions of a query say about the columns of an index.
+ * One way to read a table: an index, and what the conditions of a query say about its columns.
  *
- * @param keys its columns and expressions, over the slots of the scan
- * @param equalities for its leading keys
- * @param from with {@code to}, the bounds of the next keys
+ * <p>For an index on {@code (a, b, c)}, the condition {@code a = 1 AND b > $1} gives one equality
+ * and a lower bound for {@code b}. The path holds expressions, and {@code evaluate} turns them into
+ * a {@link Lookup} with values.
+ *
+ * @param keys the columns and expressions of the index, over the slots of the scan
+ * @param equalities one for each of the leading keys that the conditions fix
+ * @param from the lower bounds of the keys after the equalities
+ * @param to the upper bounds of those keys
  * @param isCovered whether the entries have all values that the query reads
  * @param searches what an inverted index has instead of equalities and bounds
  */
@@ -58,7 +63,10 @@ public record IndexPath(
   /** An operator such as {@code @>} holds between the key at a position and a value. */
   public record Search(int key, String operator, Scalar value) {}
 
-  /** A column equals a value, or any element of it. */
+  /**
+   * A column equals a value. With {@code isAny}, the value is an array, and the column equals any
+   * element of it.
+   */
   public record Equality(Scalar value, boolean isAny) {
     /** The column is null. */
     public static final Equality IS_NULL =
@@ -68,6 +76,7 @@ public record IndexPath(
       return value.type().is(Types.VOID);
     }
 
+    /** The distinct values to look up. It leaves nulls out, because they equal nothing. */
     List<Object> values(Execution run) {
       if (isNullTest()) {
         return List.of(Lookup.NULL);
@@ -94,7 +103,8 @@ public record IndexPath(
   }
 
   /**
-   * Whether it names unique values or parents, for which a {@link HomeSearch} asks only some homes.
+   * Whether it names unique values, or values of the {@code home_of} column. For such a lookup, a
+   * {@link HomeSearch} asks only some homes.
    */
   public boolean findsHomes() {
     return (isWhole() && index.isUnique() && !index.isDeferrable())
@@ -104,12 +114,15 @@ public record IndexPath(
                 key -> key >= 0 && key < equalities.size() && !equalities.get(key).isNullTest());
   }
 
-  /** Whether it lacks a part of the partition key, so that only a read in order can follow it. */
+  /**
+   * Whether its equalities lack a part of the partition key, so that its rows are spread over all
+   * partitions. Only a read in order can follow such a path.
+   */
   public boolean isSpread() {
     return equalities.size() < index.prefixMin();
   }
 
-  /** Whether the key after the equalities can't be null. */
+  /** Whether it has a bound, so that the key after the equalities can't be null. */
   public boolean excludesNulls() {
     return !from.isEmpty() || !to.isEmpty();
   }
@@ -125,9 +138,12 @@ public record IndexPath(
             .count();
   }
 
-  /** The path for a query that reads only these positions of a row. */
+  /**
+   * The same path, marked as covered if the entries have the values at these positions of a row.
+   */
   IndexPath reading(List<Integer> positions) {
-    // Locks and writes read the row's key, and need the row itself.
+    // The position after the columns has the row's key. Only locks and writes read that key, and
+    // they need the row itself.
     boolean covers =
         !index.isKey()
             && !positions.contains(index.table().columns().size())

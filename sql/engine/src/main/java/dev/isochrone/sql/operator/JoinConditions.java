@@ -14,14 +14,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The conditions on the rows of an inner node, divided for a hash table.
+ * The conditions on the rows of a join's inner side, divided for a hash table. For the inner table
+ * {@code b}, {@code b.x > 0} is local, {@code b.id = a.ref} gives the key {@code b.id} and the
+ * value {@code a.ref}, and {@code b.y < a.y} belongs to the rest.
  *
- * @param local those that read no outer slot
- * @param keys values of the node's rows, which must equal the {@code values} of the outer row
+ * <p>The methods call the slots of the inner side {@code own}. All other slots are outer ones.
+ *
+ * @param local the conditions that read no outer slot
+ * @param keys expressions over the inner row, which must equal the {@code values} of the outer row
+ * @param rest the conditions that must be tested for each pair of rows
  */
 public record JoinConditions(
     List<Scalar> local, List<Scalar> keys, List<Scalar> values, List<Scalar> rest) {
-  /** Each branch may need a hash table, and names all earlier branches. */
+  /**
+   * Limits the branches of an {@code OR}, because each may need a hash table, and repeats the
+   * conditions of all earlier branches.
+   */
   private static final int BRANCHES_MAX = 100;
 
   public static JoinConditions of(List<Scalar> conditions, Collection<ValueSlot> outputs) {
@@ -40,8 +48,8 @@ public record JoinConditions(
   }
 
   /**
-   * Also makes keys of {@code IS NOT DISTINCT FROM}. It wraps both sides in rows, in which nulls
-   * are equal.
+   * Divides conditions like {@code of}, and also makes keys of {@code IS NOT DISTINCT FROM}. It
+   * wraps both sides of that in rows, in which nulls are equal.
    */
   static JoinConditions withNullKeys(List<Scalar> conditions, Collection<ValueSlot> own) {
     JoinConditions divided = of(conditions, own);
@@ -55,8 +63,12 @@ public record JoinConditions(
   }
 
   /**
-   * If an {@code OR} has keys: the conditions for each of its branches, which no pair meets twice.
-   * Otherwise empty.
+   * Splits a join by {@code OR} into branches that can each be searched by keys, and returns the
+   * conditions of each branch. A branch excludes the earlier ones, so no pair of rows is found
+   * twice: {@code p OR q} gives {@code p}, and {@code q AND NOT coalesce(p, false)}.
+   *
+   * <p>Returns no branches unless an {@code OR} has a branch with keys, and no branch that would
+   * test all pairs.
    */
   public static List<List<Scalar>> branches(List<Scalar> conditions, Collection<ValueSlot> own) {
     for (Scalar or : of(conditions, own).rest) {
@@ -125,6 +137,10 @@ public record JoinConditions(
     return false;
   }
 
+  /**
+   * Whether {@code key} reads only the inner row, {@code value} doesn't read it, and neither is
+   * volatile.
+   */
   private static boolean isKey(Scalar key, Scalar value, Collection<ValueSlot> own) {
     return Scalars.readsAny(key, own)
         && own.containsAll(Scalars.slots(key))

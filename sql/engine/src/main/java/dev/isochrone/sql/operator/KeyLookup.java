@@ -30,31 +30,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partners of an outer row by a key or index, for many outer rows in one request. Once
- * its lookups have cost as much as reading the whole table would, it does that instead.
+ * The right side of a join that finds the partners of each outer row by a primary key or an index.
+ *
+ * <p>A {@link ReadAhead} shows it batches of outer rows, so that it can fetch their partners in one
+ * request. It also adds up the cost of its lookups. Once they have cost as much as reading the
+ * whole table would, it switches to a hash table for the rest of the run.
  *
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
- * @param prefersHash whether the planner expects the lookups to cost more than that. It counts once
- *     the outer rows fill a whole batch
+ * @param prefersHash whether the planner expects the lookups to cost more than the hash table. It
+ * takes effect once the outer rows fill a whole batch
  */
 public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, boolean prefersHash)
     implements Node, Prefetcher {
   private static final int FIRST_BATCH_ROWS = 125;
 
-  /** Batches end if their keys have more rows, because the query may need only the first ones. */
+  /**
+   * Prefetching stops if the keys of one batch have more rows than this, because the query may need
+   * only the first rows.
+   */
   private static final int FETCHED_ROWS_MAX = 20_000;
 
-  /** Cheaper lookups are not worth a sample. */
+  /** Until the lookups have cost this much, it takes no sample to estimate the cost of a scan. */
   private static final double COST_MIN = 5_000;
 
   /** What the lookups of one run have done. */
   private static final class Progress {
+    /** The regions that the lookups have asked. */
     final Set<Region> homes = new HashSet<>();
 
     /** The homes of the rows that were found, in a table with homes by row. */
     final Set<String> rowHomes = new HashSet<>();
 
+    /** The partners of the current batch of outer rows, by their keys. */
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
     double cost;
     OptionalDouble scanCost = OptionalDouble.empty();
@@ -66,7 +74,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     this(scan, conditions, byHash, /* prefersHash= */ false);
   }
 
-  /** Whether a scan depends on outer rows, and only by plain equalities. */
+  /**
+   * Whether a scan depends on outer rows, and only by plain equalities. Its bounds and {@code IN}
+   * lists must be the same for all outer rows.
+   */
   public static boolean canRun(TableScan scan) {
     return !scan.outerSlots().isEmpty()
         && scan.path().stream()
@@ -133,12 +144,17 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     Lookup all = last.with(List.copyOf(prefixes.values()));
     Progress progress = run.once(this, Progress::new);
     progress.hasFullBatch |= !isLast;
+    // A last batch with one row or without keys needs no fetch. Any other batch is fetched, unless
+    // its cost makes the join switch to the hash table.
     return !progress.isHashed
         && ((isLast && (rows < 2 || prefixes.isEmpty()))
             || (!turnsToHash(all, progress, run) && fetch(all, progress, run)));
   }
 
-  /** Only its rows show which homes a search has asked. */
+  /**
+   * Runs a lookup. In a table with homes by row, it notes the homes of the rows that it finds,
+   * because only they show which regions the search has asked.
+   */
   private Cursor find(Lookup lookup, Progress progress, Execution run) {
     Cursor rows = scan.open(lookup, run);
     Table table = scan.table();
@@ -157,7 +173,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
         });
   }
 
-  /** Returns whether the rows fit. */
+  /**
+   * Fetches the partners of a batch into {@code progress.fetched}. Returns false, and keeps none,
+   * if they are too many.
+   */
   private boolean fetch(Lookup lookup, Progress progress, Execution run) {
     Memory.Account memory = run.memory().open(this);
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = new HashMap<>();
@@ -180,14 +199,18 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
   }
 
   /**
-   * Counts a lookup, and decides whether a scan takes its place. That must ask no other homes than
-   * the statement does anyway, and must not widen what a commit validates.
+   * Adds the cost of a lookup, and decides whether the hash table takes over.
+   *
+   * <p>It always does if the transaction can't use the index. Otherwise the scan for the hash table
+   * must be cheaper or preferred, and {@code enable_seqscan} must allow it. The scan must also ask
+   * no other regions than the statement does anyway, and must not widen what a commit validates.
    */
   private boolean turnsToHash(Lookup lookup, Progress progress, Execution run) {
     Context context = run.context();
     Set<Region> homes =
         scan.hasKnownRowHomes() ? Set.of() : TableReader.homes(context.store(), lookup);
     progress.homes.addAll(homes);
+    // A lookup pays a round trip only if it is strong and asks another region.
     double trip =
         (scan.table().isByRow() ? progress.homes : homes)
                     .stream().allMatch(context.store().region()::equals)
@@ -216,7 +239,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     return progress.isHashed;
   }
 
-  /** Whether an index without the home column would lead the hash table out of the known homes. */
+  /**
+   * Whether the scan for the hash table could read outside the known homes, because it may follow
+   * an index without the home column.
+   */
   public boolean hashLeavesHomes() {
     return scan.knownHomes().isPresent()
         && Scans.first(byHash)

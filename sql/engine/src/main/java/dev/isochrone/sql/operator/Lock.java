@@ -31,9 +31,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks the rows that a scan below it has found, and continues with their newest versions. As in
- * PostgreSQL, a row that has changed meanwhile must meet the conditions again. It skips the rows
- * that another part of its statement has changed.
+ * Locks the rows that a scan below it has found, and continues with their newest versions. It
+ * serves {@code SELECT ... FOR UPDATE}, and the target of an {@code UPDATE} or {@code DELETE}.
+ *
+ * <p>As in PostgreSQL, a row that has changed since the scan must meet the conditions again. Rows
+ * that another part of the same statement has written are skipped.
  *
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
@@ -52,7 +54,11 @@ public record Lock(
     implements Stage {
   private static final int BATCH_BYTES_MAX = 2 << 20;
 
-  /** The get of one row by its key, if that takes the lock in the same request. */
+  /**
+   * The scan, if it gets one row by its key, and so one request can read and lock that row. Such a
+   * request returns the newest version. So it is not used if the statement needs its snapshot, or
+   * other scans take their homes from this row.
+   */
   public Optional<TableScan> lockingGet() {
     return !needsSnapshot
             && input instanceof Filter filter
@@ -69,6 +75,8 @@ public record Lock(
     if (!isTarget && table.isMultiMaster()) {
       run.context().transaction().stored().multiMaster().ifPresent(store -> store.admitLock(table));
     }
+    // A locking get tries the keys that the row probably has. With homes by row, a miss proves
+    // nothing, because the row may be in another home. Without a result, the row is read first.
     Iterator<Key> keys =
         lockingGet()
             .map(get ->
@@ -99,6 +107,9 @@ public record Lock(
     return !isChanged(row, run) && run.holds(scalars);
   }
 
+  /**
+   * Whether the running statement has written this row already. For a target, it notes the skip.
+   */
   private boolean isChanged(@Nullable Object[] row, Execution run) {
     boolean isChanged =
         run.context()
@@ -139,8 +150,10 @@ public record Lock(
   }
 
   /**
-   * Counts the rows before it locks any. If they are too many for an ordinary commit, it closes
-   * their table instead, and for a deletion also the tables of their children.
+   * Reads and counts the rows before any is locked. If they are too many for an ordinary commit, it
+   * lifts the transaction's limits, which may close their table instead of locking rows. For a
+   * deletion, or another write in the mode {@code KEY_WRITE}, that includes the tables of their
+   * children.
    */
   private Cursor readAhead(Execution run) {
     SqlTransaction transaction = run.context().transaction();
@@ -168,6 +181,13 @@ public record Lock(
     return Cursors.over(ahead.iterator(), slots, run);
   }
 
+  /**
+   * Locks a batch, and returns the newest versions of the rows that still exist and meet the
+   * conditions.
+   *
+   * @param batch the rows of the input, which may include the columns of joined tables
+   * @param found for each of these, the row of the locked table
+   */
   private Cursor lock(
       List<@Nullable Object[]> batch,
       List<@Nullable Object[]> found,
@@ -189,7 +209,8 @@ public record Lock(
   }
 
   /**
-   * The rows of a partitioned table keep their order, so each run of one partition is a request.
+   * Locks rows, and returns their newest versions in the same order. With {@code PARTITION BY}, the
+   * rows keep their order too, so each stretch of neighbours from one partition takes a request.
    */
   private List<Optional<@Nullable Object[]>> lockAll(
       List<@Nullable Object[]> found, Execution run) {

@@ -21,13 +21,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a table in the order of an index, until its {@link ReadBudget} ends. Each value of an
- * {@code IN} list has a range of its own, and it merges these.
+ * Reads a table in the order of an index, for a {@link Shortcut}. Each value of an {@code IN} list
+ * has a range of its own, and this node merges the ranges.
+ *
+ * <p>Its cursor ends early when the {@link ReadBudget} is spent. So the caller must ask the budget
+ * whether it has seen all rows.
  *
  * @param scan its path need not have the partition key
  * @param order over the slots of the scan
- * @param movesNulls whether the index has the nulls of its first open key at the other end, so that
- *     they need a range of their own
+ * @param movesNulls whether the query wants the nulls of the first key without an equality at the
+ * other end than the index has them, so that they need a range of their own
  */
 public record OrderedRead(
     TableScan scan, ScanDirection direction, List<SortKey> order, boolean movesNulls)
@@ -40,13 +43,16 @@ public record OrderedRead(
         plan.allNodes().filter(OrderedRead.class::isInstance).findFirst().orElseThrow();
   }
 
-  /** Opens an ordered plan. */
+  /** Opens an ordered plan, and gives the budget to the read with which it begins. */
   static Cursor openWithin(ReadBudget budget, Node plan, Execution run) {
     of(plan).current(run).set(budget);
     return plan.open(run);
   }
 
-  /** How many rows are probably taken of an open node, if it begins with an ordered scan. */
+  /**
+   * How many rows the query probably takes from a node that is open. {@code Integer.MAX_VALUE}
+   * unless the node begins with an ordered read.
+   */
   static int rowsExpected(Node node, Execution run) {
     if (node instanceof OrderedRead ordered) {
       return ordered.budget(run).rowsExpected();
@@ -80,12 +86,14 @@ public record OrderedRead(
             .toList();
     List<Iterator<@Nullable Object[]>> ranges = new ArrayList<>();
     if (lookups.size() <= RANGES_MAX && budget.begin(path(), extraRows(all, run))) {
-      // The ranges rarely have equal shares of the first rows.
+      // Each range expects twice its share of the first rows, because the shares are rarely equal.
       int expected = Math.max(2, 2 * budget.rowsExpected() / Math.max(2, all.prefixes().size()));
       for (Lookup lookup : lookups) {
         TableScan.reader(run).findInOrder(lookup, direction, expected).ifPresent(ranges::add);
       }
     }
+    // Gives up if the ranges are too many, the budget has refused, or a range can't be read in
+    // order.
     if (ranges.size() < lookups.size()) {
       budget.giveUp();
     }
@@ -93,7 +101,10 @@ public record OrderedRead(
     return () -> !budget.isSpent() && rows.next() && budget.take();
   }
 
-  /** The ranges are read one after another, so each further one adds the time of a request. */
+  /**
+   * The cost of having several ranges, as a number of rows. The ranges are read one after another,
+   * so each further range adds the time of a request.
+   */
   private int extraRows(Lookup lookup, Execution run) {
     if (lookup.prefixes().size() < 2) {
       return 0;
@@ -103,7 +114,9 @@ public record OrderedRead(
         ((lookup.prefixes().size() - 1) * (isLocal ? Costs.REQUEST : Costs.ROUND_TRIP) / Costs.KEY);
   }
 
-  /** The merge compares values that it appends to the rows. */
+  /**
+   * Merges sorted ranges. It appends the values of the sort keys to each row, and compares those.
+   */
   private Iterator<@Nullable Object[]> merge(
       List<Iterator<@Nullable Object[]>> ranges, Execution run) {
     if (ranges.size() == 1) {

@@ -18,22 +18,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outer rows of a hash join. Once its table has spilled, and is searched often, they are read
- * ahead in rounds, each of which passes over the table once.
+ * The outer rows of a hash join. They pass through unchanged, unless the join's hash table has
+ * spilled to a file, and is searched often. Single searches in that file are slow. So the remaining
+ * outer rows are then spooled in <b>rounds</b>, and each round passes over the hash table once.
  *
- * <p>The rows of a table scan have no order. A round divides them by the parts of the hash table,
- * and returns one part after another: a grace hash join. Other rows keep their order, and their
- * searches are {@linkplain PartitionedSearches prepared}.
+ * <p>The spilled table is divided into parts by hash. If the outer rows come from plain table
+ * scans, they have no order to keep. A round then divides them by the same parts, and returns one
+ * part after another: a grace hash join. Other rows keep their order, and the round computes the
+ * answers to their searches ahead ({@link PartitionedSearches}).
  *
- * <p>A round collects the next, larger one while it returns its own rows. So a limit wastes little,
- * and the partitions scan while the gateway joins.
+ * <p>A round collects the next, larger round while it returns its own rows. So a limit wastes
+ * little, and the partitions scan while the gateway joins.
  */
 final class OuterRows implements Node.Cursor {
   private static final int ROWS_PER_CHECK = 16;
 
-  /** The first round has one row for so many of the table. */
+  /** The first round has one outer row for so many rows of the hash table. */
   private static final int TABLE_ROWS_PER_ROW = 2;
 
+  /** Each round has about so many times the rows of the round before. */
   private static final int GROWTH = 4;
 
   /** A round collects rows for the next one after so many of its own. */
@@ -51,7 +54,7 @@ final class OuterRows implements Node.Cursor {
   private boolean maySpool = true;
 
   /**
-   * The same rows, for searches in a table.
+   * Wraps a cursor whose rows each search a hash table.
    *
    * @param values what each row searches for
    * @param built gives the table once it is built
@@ -69,7 +72,10 @@ final class OuterRows implements Node.Cursor {
     this.run = run;
   }
 
-  /** The same rows, for a node that runs for each of them. */
+  /**
+   * Wraps the outer rows if the inner node may search a hash table that can spill. Otherwise it
+   * returns the cursor itself.
+   */
   static Node.Cursor of(Node.Cursor rows, Node outer, Node inner, Execution run) {
     Node leaf = ReadAhead.firstLeaf(inner);
     Node hashed = leaf instanceof KeyLookup lookup ? ReadAhead.firstLeaf(lookup.byHash()) : leaf;
@@ -109,7 +115,7 @@ final class OuterRows implements Node.Cursor {
                 : !(each instanceof Sort || each instanceof Windowing));
   }
 
-  /** The remaining rows. */
+  /** Returns the remaining outer rows, one round after another. */
   private final class Rounds {
     private final HashTable table;
     private final SpilledIndex spilled;
@@ -179,7 +185,10 @@ final class OuterRows implements Node.Cursor {
       }
     }
 
-    /** Some rows: in one queue if they keep their order, and else in one for each part. */
+    /**
+     * The spooled rows of one round. They are in one queue if they keep their order, and otherwise
+     * in one queue for each part of the hash table.
+     */
     private final class Round {
       private final @Nullable PartitionedSearches searches =
           keepsOrder ? new PartitionedSearches(spilled, memory) : null;

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the conditions of a scan say about the key of a partitioned table. All tests hold for each
- * wanted row.
+ * Chooses the partitions of a table with {@code PARTITION BY} that a scan must read. Each test is a
+ * condition of the scan on the partitioning column, such as {@code day >= $1}. A wanted row passes
+ * all tests.
  */
 public record PartitionChoice(Table table, List<Test> tests) {
   /** How the key relates to a value. */
@@ -34,13 +35,16 @@ public record PartitionChoice(Table table, List<Test> tests) {
   /** Its value has no subquery, and reads no column of the table. */
   public record Test(Kind kind, Scalar value) {}
 
-  /** The same with only the tests whose values pass. */
+  /** A copy with only the tests whose values satisfy the predicate. */
   public PartitionChoice by(Predicate<Scalar> isUsable) {
     return new PartitionChoice(
         table, tests.stream().filter(test -> isUsable.test(test.value())).toList());
   }
 
-  /** The same with the tests that need neither a row nor a user's function. */
+  /**
+   * A copy with only the tests that can be evaluated before the run: those that need neither a row
+   * nor a user's function.
+   */
   PartitionChoice ahead() {
     return by(value ->
         Scalars.isFixed(value) && Scalars.parts(value).noneMatch(UserCall.class::isInstance));

@@ -13,21 +13,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers many searches of a spilled hash table by one pass over it. This is a grace hash join that
- * keeps the order of the outer rows:
- *
+ * Answers many searches of a {@link SpilledIndex} by one pass over it. That hash table is in a
+ * file, divided into parts by hash. This is a grace hash join that keeps the order of the outer
+ * rows:
  * <ol>
- *   <li>The hash of each outer row joins the questions of its part of the table.
- *   <li>One part after another is loaded, and its answers are written in the order of its
- *       questions.
- *   <li>The join passes over the outer rows again. Each finds its answer next in its part's queue.
+ * <li>The hash of each outer row is added, as a <b>question</b>, to the queue of its part.
+ * <li>One part after another is loaded, and its <b>answers</b> are written in the order of its
+ * questions.
+ * <li>The join passes over the outer rows again. Each finds its answer next in its part's queue.
  * </ol>
  *
- * An answer has all rows of its hash, so any search for that hash can use it. Neighbours with the
- * same hash, such as the children of one parent, share a question.
+ * <p>An answer has all rows of its hash, so any search for that hash can use it. Neighbours with
+ * the same hash, such as the children of one parent, share a question. A part that doesn't fit the
+ * memory gets no answers, and the table then serves its searches one by one.
  */
 final class PartitionedSearches {
-  /** A larger answer is not copied: its own search reads little besides it. */
+  /**
+   * A larger answer is not copied. A single search for it reads little more than these rows anyway.
+   */
   private static final int ANSWER_BYTES_MAX = 1 << 10;
 
   private final SpilledIndex table;
@@ -74,7 +77,10 @@ final class PartitionedSearches {
     table.use(this);
   }
 
-  /** An answer is the hash, the number of rows plus one or else 0, and the rows. */
+  /**
+   * Writes the answer to one question: the hash, the number of rows plus one, and the rows. An
+   * answer that is too large has 0 for the number, and no rows.
+   */
   private void answer(RowIndex rows, ByteReader question, FileQueue queue) {
     try {
       int hash = question.u32();
@@ -95,7 +101,10 @@ final class PartitionedSearches {
     }
   }
 
-  /** The rows with a hash; null if it has no answer. It drops those of the searches before. */
+  /**
+   * The rows with a hash; null if it has no answer. Searches must come in the order of the
+   * questions, because this drops the earlier answers of the part.
+   */
   @Nullable List<Bytes> find(int hash) {
     if (hash != searched) {
       searched = hash;

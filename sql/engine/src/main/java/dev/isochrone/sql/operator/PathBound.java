@@ -16,15 +16,20 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
- * The lower or upper bound that one condition sets for the next columns of an index. The values may
- * be parameters, so only a run can tell which alternative of an {@code OR} reaches farthest.
+ * The lower or upper bound that one condition sets for the columns of an index that follow its
+ * equalities.
+ *
+ * <p>A bound has one alternative for each branch of an {@code OR}. For example, {@code a > $1 OR (a
+ * = $1 AND b > $2)} has the alternatives {@code a > $1} and {@code (a, b) > ($1, $2)}. The values
+ * may be parameters, so only a run can tell which alternative reaches farthest.
  */
 public record PathBound(List<Alternative> alternatives) {
   /** The operator {@code LIKE}. */
   public static final String LIKE = "~~";
 
   /**
-   * A comparison of rows. Without values, it excludes only nulls.
+   * A comparison of the columns with a row of values, such as {@code (a, b) > (1, 2)}. Without
+   * values, it excludes only nulls.
    *
    * @param symbol the operator of the last value
    */
@@ -41,6 +46,7 @@ public record PathBound(List<Alternative> alternatives) {
       if (!symbol.equals(LIKE)) {
         return Optional.of(new Bound(row, !symbol.equals(side.symbol)));
       }
+      // LIKE 'abc%' becomes the range from 'abc' to below 'abd'.
       String start = fixedStart((String) row.remove(row.size() - 1));
       Optional<String> text = side == Side.LOWER ? Optional.of(start) : afterAllWith(start);
       text.ifPresent(row::add);
@@ -67,7 +73,10 @@ public record PathBound(List<Alternative> alternatives) {
       return operator.startsWith(symbol) || operator.equals(LIKE);
     }
 
-    /** The tightest of some bounds of these columns; empty if no row meets them all. */
+    /**
+     * Combines the bounds of several conditions: it takes the widest alternative of each condition,
+     * and the tightest of those. Empty if a condition can have no row.
+     */
     Optional<Bound> tightest(List<PathBound> bounds, List<Index.KeyPart> columns, Execution run) {
       Comparator<Bound> tightness = (left, right) -> compare(left, right, columns);
       Bound tightest = Lookup.NOT_NULL;
@@ -84,6 +93,7 @@ public record PathBound(List<Alternative> alternatives) {
       return Optional.of(tightest);
     }
 
+    /** Positive if the left bound is tighter than the right one. */
     private int compare(Bound left, Bound right, List<Index.KeyPart> columns) {
       int shared = Math.min(left.values().size(), right.values().size());
       for (int i = 0; i < shared; i++) {
@@ -95,7 +105,10 @@ public record PathBound(List<Alternative> alternatives) {
       return Integer.compare(excluded(left, shared), excluded(right, shared));
     }
 
-    /** Of the rows that have its first values, a bound excludes none (0), some (1) or all (2). */
+    /**
+     * Breaks the tie between two bounds whose first {@code length} values are equal. Of the rows
+     * that have these values, a bound excludes none (0), some (1) or all (2).
+     */
     private static int excluded(Bound bound, int length) {
       return bound.values().size() > length ? 1 : bound.isInclusive() ? 0 : 2;
     }
@@ -113,6 +126,10 @@ public record PathBound(List<Alternative> alternatives) {
     return start.toString();
   }
 
+  /**
+   * The least text above all texts that begin with {@code start}; empty if there is none. It skips
+   * the code points of surrogates.
+   */
   private static Optional<String> afterAllWith(String start) {
     int[] points = start.codePoints().toArray();
     for (int i = points.length - 1; i >= 0; i--) {

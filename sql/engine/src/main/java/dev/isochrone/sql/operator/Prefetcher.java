@@ -3,7 +3,10 @@ package dev.isochrone.sql.operator;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 
-/** A node that is opened for each outer row, and can fetch the partners of many at once. */
+/**
+ * A plan node that a join opens for each outer row, and that can fetch the partners of many outer
+ * rows at once. A {@link ReadAhead} shows it these rows in batches.
+ */
 interface Prefetcher {
   int BATCH_ROWS_MAX = 1_000;
 
@@ -11,10 +14,10 @@ interface Prefetcher {
   int firstBatchRows(Execution run);
 
   /**
-   * Prepares for the outer rows of a cursor.
+   * Prepares for one batch of outer rows.
    *
-   * @param isLast whether no others follow
-   * @return whether it wants to see those, too
+   * @param isLast whether no further batch follows
+   * @return whether it wants to see the next batch, too
    */
   boolean prefetch(Node.Cursor outer, boolean isLast, Execution run);
 }

@@ -27,24 +27,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the rows of its input in a hash table, which it builds once in a run. Each cursor returns
  * the rows whose keys equal the current values. This is the right side of a hash join, and turns a
- * correlated subquery into one.
+ * correlated subquery into such a join.
+ *
+ * <p>If the outer rows are few, it sees them all ahead, and builds a <b>narrow</b> table with only
+ * their partners. For that it adds a <b>key filter</b>, {@code key = ANY (...)}, to its scan. A
+ * search for any other key builds the whole table.
  *
  * @param input reads no outer slot
+ * @param keys expressions over the input's rows
+ * @param values expressions over the outer row, one for each key
  * @param outputs those of the input that its keys or later nodes read
  * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the
- *     bottom of the input
+ * bottom of the input
  */
 public record Probe(
     Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)
     implements Stage, Prefetcher {
-  /** A filter that does not fit its fragment would send the whole table to the gateway. */
+  /**
+   * Limits a key filter. A filter that is too large to be sent to the partitions would bring the
+   * whole table to the gateway.
+   */
   private static final int FILTER_BYTES_MAX = 2 << 20;
 
   /** The tables of one run. */
   private static final class Tables {
     @Nullable HashTable whole;
 
-    /** Has the rows for these keys. */
+    /** Has the rows for {@code narrowKeys}. */
     @Nullable HashTable narrow;
 
     final Set<List<@Nullable Object>> narrowKeys = new HashSet<>();
@@ -74,7 +83,7 @@ public record Probe(
     return tables.whole;
   }
 
-  /** The same if it is built. */
+  /** The table with all rows, if it has been built already. */
   Optional<HashTable> builtTable(Execution run) {
     return Optional.ofNullable(run.once(this, Tables::new).whole);
   }
@@ -90,7 +99,10 @@ public record Probe(
     return tables.whole == null && tables.narrow == null ? outerRowsMax : 0;
   }
 
-  /** If these are all outer rows, it reads only their partners: a semi-join. */
+  /**
+   * Builds the narrow table if this batch has all outer rows, so that only their partners are read:
+   * a semi-join. It never wants a second batch.
+   */
   @Override
   public boolean prefetch(Cursor outer, boolean isLast, Execution run) {
     if (isLast) {

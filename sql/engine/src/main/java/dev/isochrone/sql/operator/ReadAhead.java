@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of its input in batches, and shows each batch to a node that will run for each of
- * them. That turns many small requests into few.
+ * Reads the outer rows of a join or subquery in batches, and shows each batch to the node that will
+ * run for each of these rows. That node can then fetch all their partners at once, which turns many
+ * small requests into few. Afterwards this node returns the batch's rows unchanged.
  *
  * @param inner a join's right side or a subquery, whose first leaf is a {@link Prefetcher}
  * @param guards the inner node runs only for the rows that meet these conditions
@@ -25,10 +26,16 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
   private static final int GROWTH = 8;
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
-  /** For the only batch of a large key filter, if the statement has that much memory to spare. */
+  /**
+   * The limit for a {@link Probe} that wants many outer rows in its only batch, to filter its scan
+   * by their keys. It applies only while the statement has memory to spare.
+   */
   private static final int LARGE_BATCH_BYTES_MAX = 8 << 20;
 
-  /** The outer node, reading ahead if the inner one gains by that. */
+  /**
+   * Puts a {@code ReadAhead} above the outer node if the inner node gains by that. A join by {@code
+   * OR} gets one for each branch that has a {@link KeyLookup}.
+   */
   public static Node of(Node outer, Node inner) {
     if (!(firstLeaf(inner) instanceof Alternatives either)) {
       return of(outer, inner, List.of());
@@ -37,6 +44,7 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     for (Node branch : either.inputs()) {
       Node search = branch instanceof Fallback fallback ? fallback.search() : branch;
       List<Scalar> guards = new ArrayList<>();
+      // The planner puts the branch's conditions on the outer row alone into a join's left side.
       if (search instanceof Join guarded) {
         guarded.left().allNodes().forEach(node -> guards.addAll(node.scalars()));
         search = guarded.right();
@@ -65,6 +73,10 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     return firstLeaf(inner);
   }
 
+  /**
+   * Follows the first inputs of joins and stages down to a {@code Prefetcher}, or to any other
+   * node.
+   */
   static Node firstLeaf(Node node) {
     boolean isAbove =
         node instanceof Join || (node instanceof Stage && !(node instanceof Prefetcher));
@@ -114,6 +126,7 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
               && !memory.isFull());
     }
 
+    /** Whether the current row passes the guards. A row for which they fail is not prefetched. */
     private boolean meetsGuards() {
       try {
         return run.holds(guards);

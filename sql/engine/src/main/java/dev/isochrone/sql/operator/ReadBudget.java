@@ -19,9 +19,14 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * Tells an {@link OrderedRead} when the fallback of its {@link Shortcut} has become cheaper. If the
- * fallback may begin with other lookups, the budget passes one entry of each for each row, and ends
- * with the shortest. If the fallback may scan, the budget is half the cost of that scan.
+ * Limits an {@link OrderedRead}, which is only a bet. For {@code WHERE status = 'rare' ORDER BY id
+ * LIMIT 10}, a read in the order of ids may pass most of the table. The budget tells it when the
+ * fallback of its {@link Shortcut} has become cheaper.
+ *
+ * <p>If the fallback may begin with lookups in other indexes, such as one on {@code status}, the
+ * budget races them. After a <b>head start</b>, it reads one entry of each lookup for each row of
+ * the ordered read, and is spent when the shortest lookup ends. If the fallback may scan, the
+ * budget is half the cost of that scan.
  */
 final class ReadBudget {
   /** A lookup that has only so many rows more than the query wants is not worth a shortcut. */
@@ -30,6 +35,7 @@ final class ReadBudget {
   private static final double UNKNOWN_TABLE_ROWS = 100_000;
   private static final int EXPECTED_ROWS_MAX = 1_000;
 
+  /** The scan with which the fallback begins. */
   private final TableScan rival;
   private final long wanted;
   private final Execution run;
@@ -56,8 +62,9 @@ final class ReadBudget {
   }
 
   /**
-   * Returns whether the scan should begin.
+   * Starts the race, and returns whether the ordered read should begin.
    *
+   * @param path that of the ordered read
    * @param extraRows the cost of merging several ranges, in rows
    */
   boolean begin(IndexPath path, int extraRows) {
@@ -72,7 +79,8 @@ final class ReadBudget {
                   || TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
         boolean isSame = union.stream().allMatch(each -> each.index().equals(path.index()));
         Iterator<?> entries = entries(union);
-        // Only the best lookup is worth a request before the ordered read has been tried.
+        // Only the best lookup is worth a request before the ordered read has been tried. If it
+        // uses the same index, it can win only if the ordered read must merge several ranges.
         isSpent = i == 0 && (!isSame || extraRows > 0) && endsEarly(union, entries);
         if (!isSame) {
           lookups.add(entries);
@@ -82,7 +90,10 @@ final class ReadBudget {
     return !isSpent;
   }
 
-  /** Passes the head start. If that was all, the fallback need not read these entries again. */
+  /**
+   * Reads a lookup's entries up to the head start, and returns whether it has ended before that. If
+   * so, it passes the entries to the fallback where possible, which then need not read them again.
+   */
   private boolean endsEarly(List<IndexPath> union, Iterator<?> entries) {
     List<?> first = Lists.newArrayList(Iterators.limit(entries, headStart));
     Index index = union.get(0).index();
@@ -107,7 +118,7 @@ final class ReadBudget {
     TableReader reader = TableScan.reader(run);
     Lookup lookup = rival.inHomes(path.evaluate(run), run);
     if (path.index().isInverted()) {
-      // A lookup that needs a scan is never the shortest.
+      // A lookup that needs a scan is never the shortest, so an endless iterator stands for it.
       return reader
           .keysByTokens(lookup)
           .<Iterator<?>>map(keys -> keys)
@@ -121,7 +132,7 @@ final class ReadBudget {
     return entries.orElse(Collections.emptyIterator());
   }
 
-  /** Returns whether the scan may read another row. */
+  /** Counts a row, and returns whether the ordered read may go on. */
   boolean take() {
     if (!isSpent && !isLifted) {
       isSpent =
@@ -132,6 +143,10 @@ final class ReadBudget {
     return !isSpent;
   }
 
+  /**
+   * Whether so many rows, read through an index, cost more than half a scan of the table. That is
+   * never so for few rows, or if the fallback is sure to use a secondary index.
+   */
   private boolean exceedsScan(long count) {
     if (count <= Costs.FEW_KEYS || rival.path().filter(path -> !path.index().isKey()).isPresent()) {
       return false;
@@ -147,13 +162,15 @@ final class ReadBudget {
     isSpent = true;
   }
 
-  /** Lets the scan run to its end, unless it has given up already. Returns whether it will. */
+  /**
+   * Lets the ordered read run to its end, unless it has given up already. Returns whether it will.
+   */
   boolean lift() {
     isLifted = true;
     return !isSpent;
   }
 
-  /** Whether the scan has ended before its last row. */
+  /** Whether the ordered read has given up before its last row. */
   boolean isSpent() {
     return isSpent;
   }

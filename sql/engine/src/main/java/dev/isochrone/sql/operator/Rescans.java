@@ -32,31 +32,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters a node that runs for each outer row, and hashes the rows that it would reject again and
- * again. It needs no estimate.
+ * Filters a node that runs for each outer row of a join, and switches to a hash table if it keeps
+ * rejecting the same rows. It counts the rejected rows, and so needs no estimate.
  *
- * <p>The node's rows depend only on some outer values, such as the tenant of a lookup. Its rows for
- * one such value are a <b>group</b>. When a group is read again after many of its rows were
- * rejected, it goes into a hash table by the equalities among the conditions. That attempt stops
- * after twice as many rows as were rejected, because the query may need only the first ones of a
- * large group. If an {@code OR} has equalities, each of its branches gets a hash table.
+ * <p>Take {@code b.tenant = a.tenant AND b.code = a.code} with an index on {@code b.tenant} alone.
+ * Each outer row reads all rows of its tenant, and rejects most of them. The node's rows for one
+ * outer value, here one tenant, are a <b>group</b>. When a group is read again after many of its
+ * rows were rejected, it goes into a hash table by the equalities among the conditions. That
+ * attempt stops after twice as many rows as were rejected, because the query may need only the
+ * first rows of a large group. If an {@code OR} has equalities, each of its branches gets a hash
+ * table.
  *
- * <p>The tables only find candidates, which must still meet the conditions as written. They come in
- * the order of the input, because a partition that resumes an outer row in its next page skips the
- * partners that it has sent.
+ * <p>The hash tables only find candidates, which must still meet the conditions as written. The
+ * candidates come in the order of the input. That matters at a partition: if its page of results
+ * ends amid the partners of an outer row, the next page skips the partners that were sent.
  *
- * <p>A range that depends on the outer row does not divide groups. Either the range or the
- * equalities may be the narrower way then, so each outer row takes the way that has rejected fewer
- * rows so far.
+ * <p>A range that depends on the outer row, such as {@code b.time > a.time}, does not divide
+ * groups. Either the range or the equalities may then be the narrower way, so each outer row takes
+ * the way that has rejected fewer rows so far.
  */
 final class Rescans {
   /** Rejected rows count in steps of so many, so a narrow group costs nothing. */
   private static final int STEP_ROWS = 16;
 
-  /** Further groups are not counted. */
+  /** Once the counters take this much memory, further groups are not counted. */
   private static final int COUNTERS_BYTES_MAX = 2 << 20;
 
-  /** Further tables go to the statement's file. */
+  /** Once the hash tables take this much memory, further ones go to the statement's file. */
   private static final int TABLES_BYTES_MAX = 4 << 20;
 
   private static final Comparator<@Nullable Object[]> BY_POSITION =
@@ -110,9 +112,9 @@ final class Rescans {
   /**
    * How to hash the rows, and the outer values that tell their groups apart.
    *
-   * @param wider reads the group, if the input reads only a range of it
-   * @param branches those of an {@code OR}, or none
-   * @param whole by the equalities beside the {@code OR}, if there are any
+   * @param wider reads the whole group, if the input reads only a range of it
+   * @param branches a search for each branch of an {@code OR}, or none
+   * @param whole the search by the equalities outside any {@code OR}, if there are such equalities
    */
   private record Hashing(
       Optional<Node> wider,
@@ -124,8 +126,11 @@ final class Rescans {
   private record Hashed(Search search, RowIndex table) {}
 
   private static final class Group {
+    /** How many rows of the input the conditions have rejected. */
     long rejected;
+    /** How many candidates from the hash tables the conditions have rejected. */
     long rejectedFromTable;
+    /** How many rows the last attempt to hash the group was allowed to read. */
     long triedRows;
     List<Hashed> tables = List.of();
   }
@@ -149,7 +154,10 @@ final class Rescans {
     this.counters = Suppliers.memoize(() -> run.memory().open(groups));
   }
 
-  /** The rows for the current outer row, if their group is hashed or is worth it now. */
+  /**
+   * The rows for the current outer row, if their group is hashed or is worth hashing now. Empty if
+   * the caller must read the input, and pass it to {@code filter}.
+   */
   Optional<Cursor> findHashed() {
     if (groups.isEmpty()) {
       return Optional.empty();
@@ -198,7 +206,10 @@ final class Rescans {
     return Cursors.over(Cursors.firsts(rows, BY_POSITION), slots, run);
   }
 
-  /** Those of the input's rows that meet the conditions. */
+  /**
+   * Returns the input's rows that meet the conditions. From the second call on, it counts the
+   * rejected rows.
+   */
   Cursor filter(Cursor rows) {
     if (!isRepeated) {
       isRepeated = true;
@@ -235,8 +246,9 @@ final class Rescans {
   }
 
   /**
-   * Fills all tables in one pass. Empty if a row fails, or the group has more than this attempt may
-   * read or a partition may keep.
+   * Fills all hash tables of a group in one pass. Returns none if a row's key can't be computed, or
+   * the group has more rows than this attempt may read. At a partition, which can't spill, the
+   * tables must also fit the memory.
    */
   private List<Hashed> build(Group group, Hashing by) {
     List<Search> searches =
@@ -275,7 +287,10 @@ final class Rescans {
     return built;
   }
 
-  /** A key may fail for a row that an earlier condition rejects. That must not fail the query. */
+  /**
+   * Adds a row to a table, and returns false if its key can't be computed. That must not fail the
+   * query, because an earlier condition may reject the row.
+   */
   private boolean tryAdd(RowIndex.Builder table, Search search, Bytes row) {
     try {
       if (run.holds(search.conditions().local())) {
@@ -289,6 +304,9 @@ final class Rescans {
     }
   }
 
+  /**
+   * Empty if the conditions have no equalities to hash by, or reading the input again is unsafe.
+   */
   private Optional<Hashing> findHashing() {
     List<ValueSlot> own = input.outputs();
     List<Search> branches =
@@ -315,7 +333,10 @@ final class Rescans {
             values.stream().filter(value -> !Scalars.isFixed(value)).toList()));
   }
 
-  /** A group must not widen what a commit validates. */
+  /**
+   * The input's scan without the range that depends on the outer row. Empty if the commit validates
+   * all reads, because it would then have to validate the whole group.
+   */
   private Optional<Node> findWider() {
     return input instanceof TableScan scan
         ? scan.withoutOuterRange()

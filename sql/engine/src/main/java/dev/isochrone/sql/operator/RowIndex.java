@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded rows of a hash table, in the order of their arrival. If they don't fit its memory, it
- * {@linkplain SpilledIndex spills}. Once it is built, several threads may search an index that is
- * in memory.
+ * Stores the encoded rows of a {@link HashTable}, and finds them by hash. The rows of one hash keep
+ * the order of their arrival. Rows that don't fit the memory go to a {@link SpilledIndex}. Once it
+ * is built, several threads may search an index that is in memory.
  */
 public abstract class RowIndex {
-  /** Its address and link, and one and a half places of the table. */
+  /** The overhead of a row: its address, its link, and one and a half places of the table. */
   private static final int ROW_BYTES = PackedBytes.OVERHEAD_BYTES + 4 * Integer.BYTES;
 
   RowIndex() {}
@@ -99,28 +99,31 @@ public abstract class RowIndex {
    * and 0 ends a chain.
    */
   private static final class InMemory extends RowIndex {
-    /** In a place of the table: whether its first row has a link. */
+    /** A bit in a place of the table. It is set if several rows have the place's hash. */
     private static final long HAS_MORE = 1L << 31;
 
     private final PackedBytes rows;
 
     /**
-     * Each has a hash in its high half, and then the link to its first row, or the address of its
-     * only row plus one. 0 if it is empty.
+     * Each place has a hash in its high half. Its low half has {@code HAS_MORE} and the link to the
+     * first row, or else the address of the only row plus one. An empty place is 0.
      */
     private final long[] places;
 
+    /** For each row, the link to the next row with the same hash. */
     private final int[] links;
 
     InMemory(int[] hashes, PackedBytes rows) {
       this.rows = rows;
       this.places = new long[hashes.length + hashes.length / 2 + 1];
       this.links = new int[hashes.length];
+      // Inserts the last row first, so that each chain has the order of arrival.
       for (int i = hashes.length - 1; i >= 0; i--) {
         int at = placeOf(hashes[i]);
         links[i] = linkIn(places[at]);
         places[at] = ((long) hashes[i] << Integer.SIZE) + (links[i] == 0 ? 0 : HAS_MORE) + i + 1;
       }
+      // For a hash with one row, replaces the row's position by its address.
       for (int at = 0; at < places.length; at++) {
         if (places[at] != 0 && (places[at] & HAS_MORE) == 0) {
           int row = linkIn(places[at]) - 1;

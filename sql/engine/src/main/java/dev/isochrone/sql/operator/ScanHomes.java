@@ -9,7 +9,11 @@ import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.List;
 import java.util.Optional;
 
-/** The homes that have all rows which a statement needs of a scan. They are fixed in a run. */
+/**
+ * The homes that a scan must ask, because they have all rows which the statement needs of it. The
+ * planner only knows how to find them: by their names, as in {@code WHERE region = $1}, or by the
+ * rows of a tenant, as in {@code WHERE tenant_id = 7}. They stay the same throughout a run.
+ */
 public sealed interface ScanHomes {
   /** The homes in a table with a locality. */
   List<String> names(Table table, Execution run);
@@ -40,7 +44,8 @@ public sealed interface ScanHomes {
         return named;
       }
       SqlTransaction transaction = run.context().transaction();
-      // A weak read chooses its moment by these homes.
+      // Relatives share their homes only if they are read at one moment. A weak read that has no
+      // moment yet counts too, because it chooses its moment by these homes.
       boolean isTied =
           transaction.snapshot().covers(table.spec())
               || (!transaction.isStrong() && transaction.snapshot().moment().isEmpty());
@@ -74,7 +79,7 @@ public sealed interface ScanHomes {
           : table.homes().stream().filter(homes::contains).toList();
     }
 
-    /** Whether the near home has all these rows. It asks no other home. */
+    /** Whether the home of this region has all these rows. It asks no other home. */
     boolean isNear(Execution run) {
       return run.once(path, () -> isIn(List.of(search(run).near()), run));
     }
@@ -89,14 +94,15 @@ public sealed interface ScanHomes {
   }
 
   /**
-   * What the whole statement implies about a scan and its copies. A subquery is planned before the
-   * query around it, so this is set later. It changes only during planning.
+   * Holds the homes that the whole statement implies for a scan. All copies of the scan in a plan
+   * share one instance. It is mutable because a subquery is planned before the query around it,
+   * which may find the homes only then. It changes only during planning.
    */
   final class Implied {
     private Optional<ScanHomes> homes = Optional.empty();
     private boolean isShared;
 
-    /** Takes the homes of another scan, to whose rows its own are tied. */
+    /** Takes the homes of another scan, whose rows are in the same homes as this scan's rows. */
     public void follow(Implied other) {
       homes =
           other.homes.map(known ->

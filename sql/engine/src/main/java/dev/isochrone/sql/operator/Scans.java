@@ -48,7 +48,10 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
         ImmutableList.copyOf(Iterables.filter(seen, Append.class)));
   }
 
-  /** These scans without the partitions that the parameters of a run rule out. */
+  /**
+   * These scans, without those of the partitions of {@code PARTITION BY} that the run's parameters
+   * rule out.
+   */
   public Scans expected(Execution run) {
     if (appends.isEmpty()) {
       return this;
@@ -91,7 +94,10 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
     Scalars.subqueries(node.scalars()).forEach(subquery -> add(subquery.plan(), seen, all));
   }
 
-  /** The regions that the announced statement asks for rows of all homes. */
+  /**
+   * The regions that the statement asks in any case, because one of its scans reads all homes of a
+   * table with homes by row. Empty before {@code announce}.
+   */
   static Set<Region> askedAnyway(Execution run) {
     List<TableScan> announced = run.once(Scans.class, () -> new Scans(List.of())).all();
     return new Scans(announced.stream().filter(TableScan::readsAllRowHomes).toList()).homes(run);
@@ -106,15 +112,20 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
   }
 
   /**
-   * Tells the transaction what a statement with several scans will read. A large scan can't be
-   * checked again, so a strong snapshot must not have to move after it. Lookups name their homes
-   * only later. A weak read gets a moment that the copies of all its homes have reached.
+   * Tells the transaction what the statement will read, so that it can choose a moment that suits
+   * all of it. It also checks the residency domain of each scan.
+   *
+   * <p>A weak read gets a moment that the copies of all its homes have reached. A strong read
+   * announces only if it has several scans, of which one reads whole homes. Such a large scan can't
+   * be checked again, so the snapshot must not have to move after it. Lookups that may ask several
+   * homes are left out, because they name their homes only later.
    */
   public void announce(Execution run) {
     if (!appends.isEmpty()) {
       expected(run).announce(run);
       return;
     }
+    // Keeps these scans in the run, for askedAnyway.
     Scans _ = run.once(Scans.class, () -> this);
     for (TableScan scan : all) {
       scan.checkDomain(run.context());
@@ -147,8 +158,9 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
   }
 
   /**
-   * The strictest default level of their tables, if all allow reads of local copies. Empty if a
-   * scan has a secondary index: such a lookup is expected to find a row just written.
+   * The read level that the tables choose for this query: the strictest of their default levels, if
+   * all of them allow reads of local copies. Empty if a scan has a secondary index, because such a
+   * lookup is expected to find a row just written.
    */
   public Optional<ReadLevel> tableLevel(Store store) {
     for (TableScan scan : all) {

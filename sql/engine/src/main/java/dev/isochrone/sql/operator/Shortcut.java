@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A node that reads a few rows in the order of an index. If that is impossible or exceeds its
- * {@link ReadBudget}, it runs the plan that needs no order.
+ * A plan node for queries that need only the first rows of an order: {@code ORDER BY ... LIMIT},
+ * {@code min} and {@code max}. It tries to read these few rows in the order of an index. If that is
+ * impossible or exceeds its {@link ReadBudget}, it runs the <b>fallback</b>: the ordinary plan,
+ * which needs no order.
  */
 public interface Shortcut extends Node {
   /** Plans that each begin with an {@link OrderedRead}. */

@@ -28,7 +28,10 @@ final class SortedPart {
   private final ImmutableIntArray firstHashes;
   private final ImmutableLongArray bounds;
 
-  /** Takes pairs of a hash and a row. It sorts in this memory, and leaves its own size there. */
+  /**
+   * Writes pairs of a hash and a row to the file. It sorts them in this account, which afterwards
+   * counts only the memory of this object.
+   */
   SortedPart(Iterator<Object[]> rows, Memory.Account memory) {
     Sorter sorter =
         new Sorter(Comparator.comparingLong(row -> (Long) requireNonNull(row[0])), memory);
@@ -57,6 +60,10 @@ final class SortedPart {
     return new Rows(hash);
   }
 
+  /**
+   * The last block that begins with a lower hash, or else block 0. Its end may have rows of this
+   * hash.
+   */
   private int firstBlockOf(int hash) {
     int low = 0;
     for (int high = firstHashes.length(); high - low > 1; ) {

@@ -15,10 +15,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts any number of rows, stably. When its memory is full, it writes a sorted run to the
- * statement's file; at the end it merges the runs.
+ * Sorts any number of rows, stably. When its memory is full, it writes the rows so far to the
+ * statement's file as a sorted <b>run</b>. At the end it merges the runs.
  */
 final class Sorter {
+  /** Under a limit, so many unwanted rows may pile up before they are sorted and dropped. */
   private static final int SURPLUS_MIN = 1_024;
   private static final int BLOCK_BYTES = 16 << 10;
 
@@ -44,7 +45,7 @@ final class Sorter {
     this(order, Long.MAX_VALUE, memory);
   }
 
-  /** Keeps only the first rows. */
+  /** Creates a sorter that returns only the first {@code wanted} rows of the order. */
   Sorter(Comparator<@Nullable Object[]> order, long wanted, Memory.Account memory) {
     this.order = order;
     this.wanted = wanted;

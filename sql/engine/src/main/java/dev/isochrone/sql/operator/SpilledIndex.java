@@ -16,20 +16,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RowIndex} in the statement's file. The hashes divide its rows into parts, each of which
- * has its rows in the order of their arrival. A search takes the first of these ways that applies:
- *
+ * A {@link RowIndex} that is too large for memory, and so lies in the statement's file. The hashes
+ * divide its rows into <b>parts</b>, each of which has its rows in the order of their arrival. A
+ * search takes the first of these ways that applies:
  * <ol>
- *   <li>A join has {@linkplain #keep loaded} its part.
- *   <li>A join has {@linkplain PartitionedSearches prepared} its answer.
- *   <li>It scans its part, until such scans have read half of the table.
- *   <li>It reads one block of a {@linkplain SortedPart sorted copy} of its part.
+ * <li>A join has loaded the part of the hash into memory ({@code keep}).
+ * <li>A join has computed the answer ahead ({@link PartitionedSearches}).
+ * <li>The search scans its part, until such scans have read half of the table.
+ * <li>The search reads one block of a sorted copy of its part ({@link SortedPart}).
  * </ol>
+ *
+ * <p>A join uses the first two ways for a <b>round</b> of many outer rows; see {@link OuterRows}.
  */
 final class SpilledIndex extends RowIndex {
   private static final int PARTS_MAX = 256;
 
-  /** Odd, and not {@link HashTable#SPREAD}, by which a loaded part places its rows. */
+  /**
+   * Mixes a hash to choose its part. It is odd, and differs from {@link HashTable#SPREAD}, by which
+   * a loaded part places its rows.
+   */
   private static final int SPREAD = 0x85EBCA6B;
 
   private final Memory.Account memory;
@@ -37,6 +42,7 @@ final class SpilledIndex extends RowIndex {
   private final @Nullable SortedPart[] sorted;
   private long rowCount;
   private long bytes;
+  /** How many searches have read the file by themselves since the last round began. */
   private long searches;
   private long scannedBytes;
   private boolean hasHadRound;
@@ -44,7 +50,7 @@ final class SpilledIndex extends RowIndex {
   private @Nullable RowIndex kept;
   private int keptPart;
 
-  /** Until it is filled, it takes about so many bytes of memory. */
+  /** Creates an empty index. Until {@code finish}, it takes about {@code bufferBytes} of memory. */
   SpilledIndex(Memory.Account memory, long bufferBytes) {
     int count = (int) Math.max(1, Math.min(PARTS_MAX, bufferBytes / FileQueue.PIECE_BYTES));
     this.memory = memory;
@@ -97,7 +103,9 @@ final class SpilledIndex extends RowIndex {
     return Optional.of(loaded.build());
   }
 
-  /** Lets searches take their rows from there, as long as they come in the announced order. */
+  /**
+   * Lets searches take their rows from these answers, as long as they come in the announced order.
+   */
   void use(PartitionedSearches next) {
     prepared = next;
     onRound();
@@ -165,7 +173,7 @@ final class SpilledIndex extends RowIndex {
   private static final class Rows extends AbstractIterator<Bytes> {
     private final FileQueue.Reader records;
 
-    /** That of the last row that was read. */
+    /** The hash of the last row that was read. */
     private int hash;
 
     Rows(FileQueue part) {

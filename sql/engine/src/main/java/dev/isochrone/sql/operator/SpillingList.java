@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class SpillingList {
   private static final int BLOCK_BYTES = 16 << 10;
 
-  /** A window reads at its row, and at both ends of its frame. */
+  /**
+   * A window function reads at its current row and at both ends of its frame, so several blocks are
+   * kept.
+   */
   private static final int KEPT_BLOCKS = 8;
 
   private record Block(long from, long to) {}

@@ -41,10 +41,16 @@ import org.jspecify.annotations.Nullable;
  * Reads a table: all of it, or by an index. It may return more rows than its conditions allow, so a
  * filter follows.
  *
+ * <p>A <b>path</b> is an index with the values to look up there. Whether a path beats a scan often
+ * depends on parameters, as in {@code WHERE price > $1}. The planner lists such paths as
+ * <b>trials</b>. Each run tests them, and uses {@code path} only if no trial has few rows.
+ *
  * @param outputs one for each column, and one for the row's key
- * @param trials other ways to its rows, best first, each a union of paths. It takes one if a {@link
- *     Trial} finds few rows there
+ * @param path the path that needs no trial; empty to scan
+ * @param trials other ways to its rows, best first. Each is a union of paths, one for each branch
+ * of an {@code OR}. It takes one if a {@link Trial} finds few rows there
  * @param homeValues what its own conditions say about the home column
+ * @param implied the homes that follow from the rest of the statement
  */
 public record TableScan(
     Table table,
@@ -96,7 +102,11 @@ public record TableScan(
         : Cursors.over(find(lookup, run), outputs, run);
   }
 
-  /** A single row in the near home saves the search for the homes. */
+  /**
+   * Runs a lookup in the known homes. It reuses entries that {@code takeEntries} has left. If the
+   * homes would take a search for a tenant, a lookup of one unique value first tries the home of
+   * this region, because a hit there saves that search.
+   */
   private Iterator<@Nullable Object[]> find(Lookup lookup, Execution run) {
     TableReader reader = reader(run);
     Entries known = knownEntries(run).getAndSet(null);
@@ -117,7 +127,10 @@ public record TableScan(
 
   private record Entries(Lookup lookup, List<StoreTransaction.Row> rows) {}
 
-  /** Saves the next lookup of a run the read of its entries, if it is this one. */
+  /**
+   * Keeps the entries that the caller has read for a lookup. If the run's next lookup is the same
+   * one, it need not read them again.
+   */
   static void takeEntries(Lookup lookup, List<StoreTransaction.Row> entries, Execution run) {
     knownEntries(run).set(new Entries(lookup, entries));
   }
@@ -126,7 +139,11 @@ public record TableScan(
     return run.once(Entries.class, AtomicReference::new);
   }
 
-  /** Confines a lookup by one of its paths. A unique value finds a far home sooner by itself. */
+  /**
+   * Confines a lookup by one of this scan's paths to the known homes. A unique lookup stays
+   * unconfined if it is the search for the tenant itself, or the tenant is in another region: it
+   * then finds its row sooner by its own search.
+   */
   Lookup inHomes(Lookup lookup, Execution run) {
     ScanHomes homes = knownHomes().orElse(null);
     if (homes == null || table.locality().isEmpty()) {
@@ -168,7 +185,10 @@ public record TableScan(
             : TableReader.canUse(other.index(), run.context().transaction()));
   }
 
-  /** A path that can tell of rows in any home needs the right to read all of them. */
+  /**
+   * Whether the caller's rights allow a path. A path that can tell of rows in any home needs the
+   * right to read all of them.
+   */
   boolean mayFollow(IndexPath other, Execution run) {
     Store store = run.context().store();
     Index index = other.index();
@@ -192,7 +212,12 @@ public record TableScan(
             && path.filter(this::namesHomes).isPresent());
   }
 
-  /** Keeps a session from taking the rows of one residency domain for the whole table. */
+  /**
+   * Refuses the scan of a table whose rows are divided among residency domains, so that a session
+   * doesn't take the rows of one domain for the whole table. The scan is allowed if the session has
+   * chosen this domain. Without a choice, it is allowed only if its result is complete, as when it
+   * names its homes.
+   */
   void checkDomain(Context context) {
     if (!Border.divides(table.spec()) || Temporary.has(table.spec())) {
       return;
@@ -261,7 +286,10 @@ public record TableScan(
     return isGet() && !Iterables.any(path.orElseThrow().equalities(), IndexPath.Equality::isAny);
   }
 
-  /** The scan for a query that reads only these slots. A union of paths needs whole rows. */
+  /**
+   * The scan for a query that reads only these slots, which lets an index cover it. The paths of a
+   * union are never covered, because a union needs whole rows.
+   */
   public TableScan reading(Set<ValueSlot> read) {
     if (isGet()) {
       return this;

@@ -24,9 +24,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in one run whether a scan reads by one of its {@linkplain TableScan#trials trials}. A row
- * costs a get that way, which pays only for a small part of the table. So this reads the first
- * rows, and asks the table's sample only if there are more.
+ * Decides in one run whether a scan reads by an index, or scans the table. An instance tests one of
+ * the scan's {@code TableScan.trials}: a single path, or a union of paths for an {@code OR}.
+ *
+ * <p>Through an index, each row costs a get, which pays only for a small part of the table. So a
+ * trial reads its first rows, and wins if there are no more. Only otherwise does it ask the table's
+ * sample how many rows match. The winner continues the read that it has begun.
  */
 final class Trial {
   private static final int FIRST_BYTES_MAX = 16 << 20;
@@ -92,8 +95,12 @@ final class Trial {
   }
 
   /**
-   * The range of an index wins without a sample, and if a scan would widen what is validated. So
-   * does an index per copy, whose replicas scan if that is cheaper.
+   * Guesses whether a trial that has not ended is cheaper than a scan, usually by the table's
+   * sample.
+   *
+   * <p>The range of an index wins if there is no sample, or if a scan would widen what the commit
+   * validates. An index of a multi-master table always wins, because its replicas scan by
+   * themselves if that is cheaper.
    */
   private boolean seemsNarrow() {
     if (needsScan) {
@@ -131,7 +138,10 @@ final class Trial {
     return rows <= Costs.FEW_KEYS || rows * Costs.KEY <= sample.rowCount() * Costs.ROW;
   }
 
-  /** A row belongs to the first lookup that has it. */
+  /**
+   * Reads the lookups one after another. A row that several of them have is returned only by the
+   * first.
+   */
   private Iterator<@Nullable Object[]> read() {
     if (lookups.size() == 1) {
       return find(0);

@@ -9,7 +9,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A call of a window function or, if there is none, of an aggregate over a window.
+ * A call with {@code OVER}: of a window function such as {@code rank}, or of an aggregate such as
+ * {@code sum}. Exactly one of {@code function} and {@code aggregate} is present.
  *
  * @param filter the rows that an aggregate counts
  */
@@ -28,8 +29,8 @@ public record WindowCall(
    * An end of a frame.
    *
    * @param operands none without an offset. For {@code ROWS} and {@code GROUPS}, the offset. For
-   *     {@code RANGE} also the sort key's value at the bound, and the sort key in the type of that
-   *     value
+   * {@code RANGE}, three: the offset, the sort key's value at the bound, and the sort key in the
+   * type of that value
    */
   public record Bound(Window.Bound.Kind kind, List<Scalar> operands) {
     Bound map(UnaryOperator<Scalar> change) {

@@ -19,8 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sorted rows of one partition of a window. Rows with equal sort keys are peers, and form a
- * group. Its methods overwrite the current row.
+ * Computes one window call for the sorted rows that have the same {@code PARTITION BY} values. Rows
+ * are named by their positions, from 0. Rows with equal sort keys are <b>peers</b>, and form a
+ * <b>group</b>. A row's <b>frame</b> is the rows that its call sees.
+ *
+ * <p>To evaluate an expression, its methods load a row into the slots of the run, and so overwrite
+ * the current row.
  */
 final class WindowPartition {
   /** The rows from {@code start} to before {@code end}. */
@@ -34,7 +38,7 @@ final class WindowPartition {
   private final List<ValueSlot> slots;
   private final Execution run;
 
-  /** The first row of each group, and the size. */
+  /** The position of each group's first row, and at the end the number of all rows. */
   private final SpillingList groupStarts;
 
   /** The aggregate of the rows from {@link #from} to before {@link #to}. */
@@ -83,6 +87,10 @@ final class WindowPartition {
         : aggregate(frame(row));
   }
 
+  /**
+   * Aggregates a frame. If the frame only extends the previous one at its end, as for a running
+   * sum, it adds just the new rows. Otherwise it starts again.
+   */
   private @Nullable Object aggregate(List<Span> frame) {
     Routine routine = call.aggregate().orElseThrow();
     Span first = frame.isEmpty() ? new Span(from, from) : frame.get(0);
@@ -148,6 +156,8 @@ final class WindowPartition {
       return start < end ? List.of(new Span(start, end)) : List.of();
     }
     boolean isAlone = exclusion == Window.Exclusion.CURRENT_ROW;
+    // Clips three spans to the frame: the rows before the excluded ones, the current row (kept only
+    // by EXCLUDE TIES), and the rows after the excluded ones.
     return Stream.of(
             new Span(0, isAlone ? row : firstPeer(row)),
             new Span(row, exclusion == Window.Exclusion.TIES ? row + 1 : row),
@@ -157,6 +167,11 @@ final class WindowPartition {
         .toList();
   }
 
+  /**
+   * The position of one end of a row's frame.
+   *
+   * @param after 0 for the frame's first row, 1 for the position after its last row
+   */
   private int edge(WindowCall.Bound bound, int row, int after) {
     Window.Bound.Kind kind = bound.kind();
     Window.Unit unit = call.frame().unit();
@@ -188,13 +203,18 @@ final class WindowPartition {
     return offset;
   }
 
-  /** The first row at the bound's value, or after it. */
+  /**
+   * Finds an end of a {@code RANGE} frame with an offset. If {@code after} is 0, that is the first
+   * row that does not sort before the bound's value. If it is 1, it is the first row that sorts
+   * after the value.
+   */
   private int search(WindowCall.Bound bound, int row, int after) {
     Object limit = evaluate(row, bound.operands().get(1));
     SortKey key = call.order().get(0).with(bound.operands().get(2));
     IntPredicate isBefore =
         at -> Integer.signum(key.compare(evaluate(at, key.value()), limit)) < after;
-    // It begins at the last result, because the rows far from there may be in a file.
+    // The search widens from its last result and then bisects, because the rows far from there may
+    // be in a file.
     int low = lastEdges[after];
     int high = low;
     for (long step = 1; low > 0 && !isBefore.test(low - 1); step *= 2) {

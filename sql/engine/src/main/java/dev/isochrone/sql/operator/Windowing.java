@@ -18,7 +18,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the results of window functions to all rows. They leave in the order of the last window. */
+/**
+ * Adds the results of window functions to all rows. It sorts the rows anew for each call, so they
+ * leave in the order of the last call's window.
+ */
 public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> results)
     implements Stage {
   @Override

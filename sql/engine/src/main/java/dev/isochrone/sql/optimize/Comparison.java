@@ -17,9 +17,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A condition that compares a value of one node with a value that does not depend on that node.
+ * A condition in the form that an index needs: a value of the scanned table, an operator, and a
+ * value that does not depend on that table. For a scan of {@code t}, {@code 5 < t.x} becomes {@code
+ * t.x > 5}.
  *
- * @param symbol with the own value on its left
+ * @param own the side that reads the table's slots
+ * @param symbol the operator, with the own value on its left
+ * @param other the other side; a dummy for {@code IS NULL} and {@code IS NOT NULL}
  * @param isAny whether the other value is an array, of which any element may be equal
  */
 record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
@@ -29,9 +33,16 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   private static final Map<String, String> MIRRORS =
       Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
-  /** A lookup reads all combinations of its lists, so long ones cost more than they save. */
+  /**
+   * The most branches of an {@code OR} that become a list. A lookup reads all combinations of its
+   * lists, so long lists cost more than they save.
+   */
   static final int ALTERNATIVES_MAX = 30;
 
+  /**
+   * Empty unless the condition compares by {@code =}, {@code = ANY} or an order, and exactly one
+   * side reads these slots.
+   */
   static Optional<Comparison> of(Scalar condition, Collection<ValueSlot> slots) {
     boolean isAny =
         condition instanceof Quantified each && !each.isAll() && each.operator().name().equals("=");
@@ -54,8 +65,9 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   }
 
   /**
-   * The condition itself, or for {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for
-   * {@code a = 1 OR (a = 2 AND b > 0)}.
+   * The comparisons that hold whenever a condition does. That is the condition itself, or for
+   * {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for {@code a = 1 OR (a = 2 AND b >
+   * 0)}.
    */
   static Stream<Comparison> impliedBy(Scalar condition, Collection<ValueSlot> slots) {
     if (!(condition instanceof Scalar.Special or)
@@ -86,9 +98,9 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   }
 
   /**
-   * The parts of a branch of an {@code OR} whose values an index may compute ahead. Earlier parts
-   * may guard a value that fails for some outer rows, as in {@code a.kind = 'id' AND b.id =
-   * a.target::int}.
+   * The parts of one branch of an {@code OR} whose values an index may compute before any condition
+   * is tested. It drops each later part whose value could fail for some outer rows, because an
+   * earlier part may guard it, as in {@code a.kind = 'id' AND b.id = a.target::int}.
    */
   static List<Scalar> withoutGuarded(List<Scalar> parts, Collection<ValueSlot> slots) {
     return parts.stream()
@@ -100,7 +112,11 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
         .toList();
   }
 
-  /** The other conditions that an index serves: tests of nulls and booleans, and patterns. */
+  /**
+   * Converts the other conditions that an index serves: {@code LIKE} with a fixed start, tests of
+   * nulls, and booleans. Any remaining condition {@code c} becomes {@code c = true}, and {@code NOT
+   * c} becomes {@code c = false}.
+   */
   private static Optional<Comparison> ofTest(Scalar condition) {
     List<Scalar> operands = condition.operands();
     if (condition instanceof Scalar.Call call && call.routine().name().equals(PathBound.LIKE)) {

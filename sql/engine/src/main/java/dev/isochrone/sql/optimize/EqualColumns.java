@@ -25,8 +25,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Groups the columns that a finished plan compares for equality. Unlike {@link Equalities}, it
- * ignores outer joins and limits, so it serves only estimates.
+ * Groups the columns that a finished plan compares for equality, for the {@link Footprint} of a
+ * statement. {@code a.x = b.y AND b.y = c.z} puts three columns into one group. Unlike {@link
+ * Equalities}, it ignores outer joins and limits, so it serves only estimates.
  */
 public final class EqualColumns {
   private final MutableGraph<ValueSlot> equal =
@@ -37,8 +38,9 @@ public final class EqualColumns {
   private EqualColumns() {}
 
   /**
-   * Gives {@link Footprint#GIVEN} to the columns that equal a constant, and higher numbers to those
-   * that equal each other. It leaves the other columns out.
+   * Gives each column the number of its group. Columns that equal a constant get {@link
+   * Footprint#GIVEN}, and those that only equal each other share a higher number. The other columns
+   * are left out.
    */
   public static Map<ValueSlot, Integer> groupsOf(Node plan, List<ValueSlot> columns) {
     EqualColumns found = new EqualColumns();

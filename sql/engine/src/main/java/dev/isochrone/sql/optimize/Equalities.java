@@ -29,17 +29,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The values that the columns of a statement's scans must equal. A row that fails such an equality
- * has no effect on the result, so its scan may leave it out.
+ * Collects the values that the columns of a statement's scans must equal, for {@link
+ * HomeInference}. From {@code o.tenant = 7 AND l.tenant = o.tenant}, it learns that {@code
+ * l.tenant} must be 7. A row that fails such an equality has no effect on the result, so its scan
+ * may leave it out.
  *
- * <p>An equality has a direction. In {@code a LEFT JOIN b ON b.x = a.x}, it binds {@code b.x} but
- * not {@code a.x}. It binds no column below a limit, a window or a lock.
+ * <p>An equality has a direction: it <b>binds</b> a column only if that column's scan may drop the
+ * other rows. In {@code a LEFT JOIN b ON b.x = a.x}, it binds {@code b.x} but not {@code a.x}. It
+ * binds no column below a limit, a window or a lock.
  */
 final class Equalities {
+  /** For each slot, the slots that it must equal. */
   private final SetMultimap<ValueSlot, ValueSlot> others = LinkedHashMultimap.create();
   private final SetMultimap<ValueSlot, IndexPath.Equality> constants = LinkedHashMultimap.create();
 
-  /** The queries as they were written, by their first columns. A subquery has only its plan. */
+  /**
+   * The queries as they were written, by their first columns. They are kept here because a {@code
+   * Subquery} has only its finished plan.
+   */
   private final Map<ValueSlot, Node> queries = new HashMap<>();
 
   /** A slot, and all that it must equal. */
@@ -79,7 +86,7 @@ final class Equalities {
     }
   }
 
-  /** Notes that only those rows of a node count which meet a condition. */
+  /** Notes that a row of {@code rows} affects the result only if it meets a condition. */
   private void require(Scalar condition, Node rows) {
     if (condition instanceof Subquery exists && exists.kind() == Subquery.Kind.EXISTS) {
       queryOf(exists).flatMap(Equalities::holding).forEach(inner -> require(inner, rows));
@@ -92,6 +99,10 @@ final class Equalities {
     }
   }
 
+  /**
+   * Binds the scanned columns behind a slot to the other side of an equality. For {@code x IN
+   * (SELECT y ...)}, it binds {@code x} to {@code y}, and also {@code y} to {@code x}.
+   */
   private void requireEqual(ValueSlot slot, Comparison found, Node rows) {
     Stream<ValueSlot> columns = columnsOf(slot, rows);
     if (IndexChoice.isFreeOfRows(found.other())) {
@@ -140,7 +151,11 @@ final class Equalities {
         : Stream.empty();
   }
 
-  /** The columns of the scans that could test an equality of a node's output themselves. */
+  /**
+   * Traces an output of a node back to the columns of scans that could test an equality on it
+   * themselves. It finds none below a node whose result would change with fewer input rows, such as
+   * a limit.
+   */
   private static Stream<ValueSlot> columnsOf(Scalar value, Node node) {
     if (!(Scalars.withoutRelabels(value) instanceof ValueSlot slot)
         || !Reference.canCompare(value.type(), slot.type())) {

@@ -90,7 +90,10 @@ final class Estimates {
                 .orElse(new Sample(List.of(), UNKNOWN_TABLE_ROWS)));
   }
 
-  /** The rows of one cursor. Afterwards, conditions on the node's slots can be estimated. */
+  /**
+   * Estimates the rows that a node returns each time that it is opened. It also notes the columns
+   * behind the node's slots, so conditions on these slots can be estimated only afterwards.
+   */
   double rows(Node node) {
     Double known = rows.get(node);
     if (known == null) {
@@ -140,7 +143,11 @@ final class Estimates {
     return inputs.isEmpty() ? UNKNOWN_ROWS : inputs.stream().mapToDouble(each -> each).sum();
   }
 
-  /** The share of rows that meet all conditions. */
+  /**
+   * The share of rows that meet all conditions. The conditions on one table are tested together on
+   * its sample, and no match there counts as half a row. The shares of other conditions are
+   * guessed, and all shares are multiplied.
+   */
   double selectivity(List<Scalar> conditions) {
     IdentityHashMap<TableScan, BitSet> matching = new IdentityHashMap<>();
     Map<Set<Table>, Double> joins = new HashMap<>();
@@ -156,7 +163,8 @@ final class Estimates {
             .computeIfAbsent(scanOf(condition).orElseThrow(), any -> (BitSet) tested.get().clone())
             .and(tested.get());
       } else if (sides.size() == 2) {
-        // The columns of one join are mostly a key together, and not independent.
+        // Several equalities between two tables mostly form a key together, and are not
+        // independent. So further ones don't take the share below one row of the smaller table.
         Set<Table> both = ImmutableSet.of(sides.get(0).scan().table(), sides.get(1).scan().table());
         double least = 1 / both.stream().mapToDouble(this::tableRows).min().orElseThrow();
         joins.merge(
@@ -211,7 +219,10 @@ final class Estimates {
         .filter(scan -> scan.outputs().containsAll(read));
   }
 
-  /** The same, if the planner can evaluate a scalar for the rows of its sample. */
+  /**
+   * Like {@code scanOf}, but only if the planner can evaluate the scalar for the rows of the
+   * table's sample.
+   */
   private Optional<TableScan> sampledScanOf(Scalar value) {
     return scanOf(value)
         .filter(scan ->
@@ -257,7 +268,11 @@ final class Estimates {
     return Optional.of(found);
   }
 
-  /** Keeps the plan from values for which a tested condition has another share of the rows. */
+  /**
+   * Restricts which other statements may share this plan, after a condition with parameters was
+   * tested on the sample. For an equality, their values must be about as frequent as the present
+   * one. For any other condition, they need the same literals.
+   */
   private void limitValues(Template template, Scalar condition, TableScan scan, Execution run) {
     Comparison equality =
         Comparison.of(condition, scan.outputs())
@@ -285,9 +300,9 @@ final class Estimates {
   }
 
   /**
-   * How many rows of its sample have the same value as an average row, in a column of a node or an
-   * expression of its columns. Infinite without a sample. It does not depend on the estimated size
-   * of the table.
+   * Tells how nearly unique a column of a node is, or an expression of its columns: how many rows
+   * of the table's sample have the same value as an average row. Infinite without a sample. It does
+   * not depend on the estimated size of the table.
    */
   double repeats(Node node, Scalar column) {
     var _ = rows(node);

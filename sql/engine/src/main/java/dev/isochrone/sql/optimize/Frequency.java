@@ -13,10 +13,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how common the value of an equality is in a sample, by powers of eight. Values with the
- * same level share a plan. Thread-safe.
+ * Decides whether {@code status = 'open'} and {@code status = 'lost'} may share a plan. They may if
+ * both values have the same <b>level</b>, which tells how common a value is in the table's sample.
+ * Level 0 is below 8 rows, level 1 below 64, and so on by powers of eight. Thread-safe.
  *
- * @param common the hash keys of the values above the lowest level
+ * @param value the side of the equality that has the parameters
+ * @param common the hash keys of the values above the lowest level, with their counts
  */
 record Frequency(Scalar value, boolean isAny, Multiset<Object> common) {
   private static final int STEP = 8;

@@ -39,11 +39,13 @@ import java.util.stream.Stream;
  */
 final class HomeInference {
   /**
-   * A column whose value names a row in the same home: its own row, or its parent.
+   * Says that the value of a scan's column names a row in the same home: the scanned row itself, or
+   * its parent. If two columns must be equal, and both name rows of the same unique index, their
+   * scans have the same homes.
    *
    * @param index the OID of the unique index that has the value
    * @param mayBeAbsent whether the named row may be missing, so that its children have several
-   *     homes
+   * homes
    */
   private record Tie(TableScan scan, int index, boolean mayBeAbsent) {
     boolean sharesHomeWith(Tie other) {
@@ -69,7 +71,10 @@ final class HomeInference {
     return restrictions;
   }
 
-  /** Takes an unplanned query, after its subqueries. It may also find the homes of those. */
+  /**
+   * Finds the homes for the scans of an unplanned query. Its subqueries were added before, and
+   * their scans may get homes now, too.
+   */
   void add(Node query) {
     visit(query);
     if (scans.isEmpty()) {
@@ -77,6 +82,7 @@ final class HomeInference {
     }
     equalities.addQuery(query);
     spread();
+    // Single values go first, so that a scan prefers them to a list of values.
     seed(value -> !value.isAny());
     seed(any -> true);
     if (query instanceof Lock lock
@@ -130,7 +136,10 @@ final class HomeInference {
         : Optional.empty();
   }
 
-  /** Scans that are tied share their homes, so that a run searches for them once. */
+  /**
+   * Gives homes to the scans whose columns equal constants. It spreads each result before it takes
+   * the next scan, so that tied scans share their homes, and a run searches for these once.
+   */
   private void seed(Predicate<IndexPath.Equality> isWanted) {
     for (TableScan scan : scans) {
       if (scan.knownHomes().isEmpty()) {
@@ -143,6 +152,10 @@ final class HomeInference {
     }
   }
 
+  /**
+   * The homes that follow from constants: for the home column, or else for the {@code home_of}
+   * column, or else for all columns of a unique index.
+   */
   private Optional<ScanHomes> byConstants(TableScan scan, Predicate<IndexPath.Equality> isWanted) {
     IntFunction<Optional<IndexPath.Equality>> values =
         at -> equalities.constant(scan.outputs().get(at)).filter(isWanted);
@@ -177,6 +190,7 @@ final class HomeInference {
         .filter(IndexPath::isWhole);
   }
 
+  /** Passes known homes on to the scans that are tied to them, until nothing changes. */
   private void spread() {
     for (boolean hasChanged = true; hasChanged; ) {
       context.checkCancelled();

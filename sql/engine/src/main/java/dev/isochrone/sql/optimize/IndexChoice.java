@@ -22,9 +22,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the index that narrows a scan most. */
+/**
+ * Chooses how a scan reads its table, by rules and without estimates.
+ *
+ * <p>A <b>path</b> is an index with what the conditions say about its columns. A path that is sure
+ * to beat a scan, such as one for {@code id = 7}, becomes the scan's own path. Paths that may or
+ * may not, such as one for {@code price > $1}, become <b>trials</b>, which each run tests on their
+ * first rows.
+ */
 final class IndexChoice {
-  /** How few rows an access probably reads, from worst to best. */
+  /**
+   * How few rows an access probably reads, from worst to best: all rows, those of any filter, a
+   * range of an index, those of an equality without an index, those with equal leading columns of
+   * an index, the row of a unique value, and the row of a primary key.
+   */
   enum Reach {
     ALL,
     FILTERED,
@@ -41,6 +52,7 @@ final class IndexChoice {
   /** Each trial may read its first rows in vain. */
   private static final int TRIALS_MAX = 3;
 
+  /** Orders paths from worst to best. */
   private static final Comparator<IndexPath> WORTH =
       Comparator.comparing(IndexChoice::reach)
           .thenComparingLong(IndexChoice::selectiveEqualities)
@@ -49,6 +61,9 @@ final class IndexChoice {
           .thenComparingInt(path -> path.equalities().size())
           .thenComparing(path -> !path.isSpread());
 
+  /**
+   * The OIDs of the tables to which values from other rows must not be sent, because of residency.
+   */
   private final Set<Integer> distantTables;
   private final Context context;
 
@@ -65,13 +80,15 @@ final class IndexChoice {
     boolean hasHomeInKey = homes.isPresent() && table.locality().isEmpty();
     List<IndexPath> useful = useful(scan, conditions);
     Optional<IndexPath> best = useful.stream().findFirst();
+    // A unique lookup, or a lookup by the values of an outer row, gets no trials.
     if (best.filter(path -> reach(path).compareTo(Reach.UNIQUE) >= 0 || !path.isFixed())
         .isPresent()) {
       return new TableScan(scan.table(), scan.outputs(), best, List.of(), homes, scan.implied());
     }
     Optional<IndexPath> sure = best.flatMap(path -> sure(path, useful, hasHomeInKey));
     Map<Object, List<IndexPath>> singles = new LinkedHashMap<>();
-    // A search may be narrower than any equality.
+    // An inverted index always gets a trial, because its search may be narrower than any equality.
+    // Other paths get one only if they rank above the sure path.
     useful.stream()
         .filter(path -> path.index().isInverted() && path.isFixed())
         .forEach(path -> singles.put(narrowedBy(path), List.of(path)));
@@ -105,8 +122,10 @@ final class IndexChoice {
   }
 
   /**
-   * The path that needs no trial. A prefix of the key is cheaper than the same one of an index, and
-   * local copies can read it.
+   * The path that needs no trial, if there is one. It prefers a prefix of the primary key with as
+   * many selective equalities as the best path: that is cheaper than the same prefix of an index,
+   * and local copies can read it. Otherwise it is the best path, unless that is a mere range, or
+   * only names a home.
    */
   private static Optional<IndexPath> sure(
       IndexPath best, List<IndexPath> useful, boolean hasHomes) {
@@ -119,7 +138,9 @@ final class IndexChoice {
         .or(() -> Optional.of(best).filter(path -> reach(path) != Reach.RANGE && !isWholeHome));
   }
 
-  /** Equal for paths with the same rows. */
+  /**
+   * A key that is equal for paths which find the same rows, so that only one of them gets a trial.
+   */
   private static Object narrowedBy(IndexPath path) {
     return path.index().isInverted()
         ? path.index()
@@ -129,7 +150,11 @@ final class IndexChoice {
             path.index().shape().predicate());
   }
 
-  /** Only a range may lead a query out of its homes, and only if the query would scan them. */
+  /**
+   * Whether a query that names its homes may try a path. An index without the home column could
+   * lead the query out of these homes. That is allowed only for a range, and only if the query
+   * would otherwise scan its homes.
+   */
   private static boolean suitsHomes(IndexPath path, List<IndexPath> useful) {
     return path.index().prefixMin() > 0
         || (path.boundedSides() > 0
@@ -159,6 +184,10 @@ final class IndexChoice {
     return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value), context);
   }
 
+  /**
+   * Whether a path leaves out any rows. A path without its whole partition key counts only if it is
+   * the same for all outer rows, and has a selective equality or a bound.
+   */
   private static boolean narrows(IndexPath path) {
     return path.isSpread()
         ? (path.isFixed() && (selectiveEqualities(path) > 0 || path.boundedSides() > 0))
@@ -188,7 +217,9 @@ final class IndexChoice {
   }
 
   /**
-   * A range also beats an equally good one that spans all alternatives, and the gaps between them.
+   * Whether the path for one alternative of an {@code OR} is better than the single path. It also
+   * wins a tie if the single path is a range that spans all alternatives, and so the gaps between
+   * them too.
    */
   private static boolean beats(IndexPath path, IndexPath rival) {
     boolean hasGaps =

@@ -18,9 +18,16 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
-/** Chooses an index that returns the rows of a scan in the wanted order, or by its first keys. */
+/**
+ * Chooses an index that returns the rows of a scan in the order of {@code ORDER BY}, or at least in
+ * that of its first keys. For {@code WHERE a = 1 ORDER BY b DESC}, an index on {@code (a, b)} is
+ * read backward.
+ */
 final class IndexOrder {
-  /** A bound on the keys counts most, because a paginated query then skips its earlier pages. */
+  /**
+   * Orders the candidates from worst to best. A bound on the keys counts most, because a paginated
+   * query then skips its earlier pages.
+   */
   private static final Comparator<OrderedRead> WORTH =
       Comparator.<OrderedRead, Boolean>comparing(each -> each.path().boundedSides() > 0)
           .thenComparingLong(each -> IndexChoice.selectiveEqualities(each.path()))
@@ -43,14 +50,24 @@ final class IndexOrder {
         .reduce(BinaryOperator.maxBy(WORTH));
   }
 
-  /** An index without the home column could lead a query to regions that it would not ask. */
+  /**
+   * Whether a path asks no further homes. An index without the home column could lead a query to
+   * regions that it would not ask otherwise.
+   */
   private static boolean staysInHomes(TableScan scan, IndexPath other) {
     return !scan.isConfined()
         || scan.namesHomes(other)
         || scan.allPaths().anyMatch(path -> path.index().equals(other.index()));
   }
 
-  /** The keys with equalities have one value in each range, so they fit anywhere in the order. */
+  /**
+   * Matches the wanted order against a path that is read in one direction, key by key. Empty if the
+   * path gives no useful order.
+   *
+   * <p>A key is <b>settled</b> if it has an equality, or has been matched. A key with an equality
+   * has one value in each range, so it fits anywhere in the wanted order. The first key without an
+   * equality may have its nulls at the wrong end, because they can be read as a range of their own.
+   */
   private static Optional<OrderedRead> match(
       TableScan scan, IndexPath path, ScanDirection direction, List<SortKey> wanted) {
     boolean isBackward = direction == ScanDirection.DESCENDING;
@@ -93,7 +110,10 @@ final class IndexOrder {
         : Optional.empty();
   }
 
-  /** Entries with equal values are sorted by the primary key, except in a deferrable index. */
+  /**
+   * The order of an index's entries. Entries with equal values are sorted by the primary key,
+   * except in a deferrable index.
+   */
   private static List<SortKey> storedOrder(TableScan scan, Index index) {
     List<SortKey> own =
         Streams.zip(

@@ -35,8 +35,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds what the conditions of a scan say about each index of its table. */
+/**
+ * Finds what the conditions of a scan say about each index of its table: equalities for the leading
+ * keys, and bounds for the next ones. For an inverted index, it finds searches such as {@code tags
+ * @> $1}. The result is an {@link IndexPath}.
+ */
 final class IndexPaths {
+  /** For each operator, the one that means the same with swapped operands. */
   private static final Map<String, String> SEARCH_MIRRORS =
       Map.of("@>", "<@", "<@", "@>", "&&", "&&", "@@", "@@");
 
@@ -49,7 +54,7 @@ final class IndexPaths {
   /** For each condition, the comparisons of each of its alternatives. */
   private final Supplier<List<List<List<Comparison>>>> byAlternative;
 
-  /** Uses only the comparisons with values that pass a test. */
+  /** Creates a finder that ignores each comparison whose other value fails {@code isUsable}. */
   IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable, Context context) {
     this.context = context;
     this.scan = scan;
@@ -79,6 +84,8 @@ final class IndexPaths {
     }
     List<Equality> equalities = new ArrayList<>();
     for (Scalar key : keys) {
+      // IS NULL counts as an equality only where nulls have entries: not in the primary key, not in
+      // the columns that choose the home, and not in the first key of the first format.
       boolean hasNulls =
           !index.isKey()
               && equalities.size() >= index.prefixMin()
@@ -107,7 +114,10 @@ final class IndexPaths {
     return (index.isKey() || (hasRows && !path.isSpread())) ? Optional.of(path) : Optional.empty();
   }
 
-  /** The proof needs the literals with which the conditions compare the predicate's columns. */
+  /**
+   * Whether the conditions imply the predicate of a partial index. The proof needs the literals
+   * with which they compare the predicate's columns, so a shared plan must keep these literals.
+   */
   private boolean implies(List<Scalar> predicate) {
     Set<ValueSlot> columns = Scalars.slots(predicate);
     for (Scalar condition : conditions) {
@@ -129,6 +139,7 @@ final class IndexPaths {
                 != sides.get(1).type().element().isPresent()) {
           continue; // An array of ltree has such operators with a single path.
         }
+        // Tries each side as the key. The searches that the index can't serve are removed below.
         searches.add(new IndexPath.Search(position(keys, sides.get(0)), operator, sides.get(1)));
         searches.addAll(similarities(keys, call));
         searches.add(
@@ -214,7 +225,11 @@ final class IndexPaths {
                 : Equality.IS_NULL);
   }
 
-  /** A condition bounds the keys if each of its alternatives does. */
+  /**
+   * The lower or upper bounds of the keys after the equalities. A condition gives a bound only if
+   * each of its alternatives does. Without any bound, {@code IS NOT NULL} gives a lower bound
+   * without values.
+   */
   private List<PathBound> bounds(List<Scalar> keys, List<Index.KeyPart> stored, Side side) {
     if (keys.isEmpty()) {
       return List.of();
@@ -238,7 +253,10 @@ final class IndexPaths {
         : bounds;
   }
 
-  /** For example, {@code a = 1 AND b > 2} implies {@code (a, b) > (1, 2)}. */
+  /**
+   * The bound that one alternative sets: equalities for the first keys, and at most one other
+   * comparison after them. For example, {@code a = 1 AND b > 2} implies {@code (a, b) > (1, 2)}.
+   */
   private static Alternative bound(
       List<Comparison> all, List<Scalar> keys, List<Index.KeyPart> stored, Side side) {
     List<Scalar> values = new ArrayList<>();

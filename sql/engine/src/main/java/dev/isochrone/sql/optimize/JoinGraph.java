@@ -18,7 +18,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** The inputs of inner joins, and the conditions among them. Each input has a bit. */
+/**
+ * The inputs of inner joins and the conditions among them, as {@link JoinSearch} needs them. It
+ * estimates each input, and finds the branches: groups of tables that are worth joining first, and
+ * hashing as a whole. A set of inputs is an {@code int} with one bit for each input.
+ */
 final class JoinGraph {
   /** A branch takes a table only if that leaves at most this share of its rows. */
   private static final double SHARE_MAX = 0.5;
@@ -74,7 +78,10 @@ final class JoinGraph {
     return inputs;
   }
 
-  /** No set of inputs provides an outer slot. */
+  /**
+   * The inputs that a scalar reads. A slot of an outer query sets all bits, so that no set of
+   * inputs can test its condition.
+   */
   private int inputsOf(Scalar scalar) {
     return Scalars.slots(scalar).stream()
         .mapToInt(slot -> bits.getOrDefault(slot, -1))
@@ -119,7 +126,11 @@ final class JoinGraph {
         .toList();
   }
 
-  /** Removes the tables that it visits from the list. */
+  /**
+   * Builds the branch of a table. It adds each table in which a row of the root has at most one
+   * partner, together with that table's own branch, if these filter out enough rows. It removes the
+   * tables that it visits from the list.
+   */
   private Part grow(Part root, List<Part> unvisited) {
     unvisited.remove(root);
     Part branch = root;
@@ -179,7 +190,8 @@ final class JoinGraph {
   }
 
   /**
-   * The equalities between a column of one input and a column of the same type in a third input.
+   * The positions of the equalities between a column of {@code of} and a column of the same type in
+   * a third input, which is not {@code without}.
    */
   private int[] equalities(Part of, Part without) {
     return IntStream.range(0, needs.length)

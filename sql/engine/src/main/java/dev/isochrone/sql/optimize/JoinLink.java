@@ -45,9 +45,10 @@ enum JoinLink {
   }
 
   /**
-   * The link of an input that follows many rows.
+   * How an input finds its partners if the inputs before it have many rows.
    *
    * @param conditions those that can be tested once it is joined
+   * @param joined the slots of the inputs before it
    */
   static JoinLink of(
       Node input, List<Scalar> conditions, Set<ValueSlot> joined, IndexChoice indexes) {
@@ -80,7 +81,10 @@ enum JoinLink {
         .anyMatch(node -> node instanceof TableScan scan && scan.hasKnownRowHomes());
   }
 
-  /** In such a join, the penalty of an input that would ask all homes. Only a loop is worse. */
+  /**
+   * The penalty of an input that would ask all homes, in a join that {@code hasKnownHomes}. Only a
+   * loop or a cross product is worse.
+   */
   static int homePenalty(Node input, List<Scalar> conditions, IndexChoice indexes) {
     return Scans.first(input)
             .filter(scan ->

@@ -20,9 +20,14 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Orders the inputs of inner joins by rules, without statistics: of the inputs with the best {@link
- * JoinLink} and {@link JoinWidth}, next comes the one that the rows so far narrow most. Among
- * equals, it prefers the one that the others could narrow least, and then the written order.
+ * Orders the inputs of inner joins greedily by rules, without estimates of their sizes.
+ *
+ * <p>Each step takes an input with the lowest <b>penalty</b>. Penalties are for loops and cross
+ * products ({@link JoinLink}), for asking all homes without need, and for multiplying rows ({@link
+ * JoinWidth}). Of these inputs, it takes the one that the rows so far narrow most. Among equals, it
+ * prefers the one that the other inputs could narrow least, and then the written order.
+ *
+ * <p>An instance builds one order, and is then used up.
  */
 final class JoinOrder {
   /** How many inputs it tries as the first one. */
@@ -45,6 +50,9 @@ final class JoinOrder {
   private final Set<ValueSlot> missing = new HashSet<>();
 
   private final Set<ValueSlot> joined = new HashSet<>();
+  /**
+   * Whether the inputs so far certainly have at most one row, so that any input may follow them.
+   */
   private boolean isOneRow = true;
   private int penalty;
   private JoinWidth width = JoinWidth.UNKNOWN;
@@ -59,7 +67,10 @@ final class JoinOrder {
     inputs.forEach(input -> missing.addAll(input.outputs()));
   }
 
-  /** If the best first input leads to a penalty, it tries the next best ones. */
+  /**
+   * The order with the lowest penalty. If the best first input leads to a penalty, it tries the
+   * next best inputs as the first one.
+   */
   static List<Step> best(
       IndexChoice indexes,
       Estimates estimates,
@@ -98,6 +109,10 @@ final class JoinOrder {
     return inputs.stream().filter(input -> Collections.disjoint(missing, input.needs()));
   }
 
+  /**
+   * Joins the remaining inputs. It begins with the candidate that has the rank {@code start}, from
+   * 0.
+   */
   private List<Step> steps(int start) {
     List<Step> steps = new ArrayList<>();
     if (start > 0) {
@@ -147,7 +162,10 @@ final class JoinOrder {
             + width.penalty(Sets.union(joined, input.outputs()));
   }
 
-  /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */
+  /**
+   * Orders the candidates for the next step from worst to best. An input that depends on outer rows
+   * can't be hashed, so it comes as early as possible.
+   */
   private Comparator<Input> worth() {
     return Comparator.comparingInt(this::penaltyOf)
         .reversed()
@@ -167,6 +185,7 @@ final class JoinOrder {
         && reach(input.node(), ready).compareTo(Reach.UNIQUE) < 0;
   }
 
+  /** The remaining conditions that can be tested once this input is joined. */
   private List<Condition> readyWith(Input input) {
     environment.checkCancelled();
     return conditions.stream()

@@ -25,15 +25,19 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * Searches for the cheapest order of inner joins, by {@link Costs}, among those with the best
- * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each further {@link
- * Part} is hashed or looked up. For each number of inputs it keeps only the cheapest beginnings.
+ * Searches for the cheapest order of inner joins. The first input is streamed, and each further
+ * {@link Part} is hashed or looked up.
+ *
+ * <p>The search extends the beginnings of orders by one part at a time. For each number of inputs,
+ * it keeps only the best beginnings. It compares them first by the penalties of {@link JoinLink}
+ * and {@link JoinWidth}, and only then by {@link Costs}, so a wrong estimate can't choose a cross
+ * product.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
   private static final int BEGINNINGS_MAX = 64;
 
-  /** Below this, no order is much worse than another. */
+  /** If all tables have fewer rows, no order is much worse than another. */
   private static final double ROWS_MIN = 1_000;
 
   private static final Comparator<Order> BEST_FIRST =
@@ -62,13 +66,19 @@ final class JoinSearch {
       return rows.isEmpty() ? 1 : rows.get(rows.size() - 1);
     }
 
-    /** A commit may have to validate all that a branch reads, so the first part must read more. */
+    /**
+     * Whether a part can come next. A branch must read fewer rows than the first part does, because
+     * a commit may have to validate all that the branch reads.
+     */
     private boolean canTake(Part part) {
       return (inputs & part.inputs()) == 0
           && (!part.isBranch() || (!parts.isEmpty() && part.read() < parts.get(0).read()));
     }
 
-    /** Of the orders with the same inputs and the same first one, only the best goes on. */
+    /**
+     * Equal for orders with the same inputs and the same first input. Of these, only the best is
+     * extended.
+     */
     private int signature() {
       return (parts.get(0).inputs() << INPUTS_MAX) | inputs;
     }
@@ -133,7 +143,10 @@ final class JoinSearch {
         .toList();
   }
 
-  /** A branch scans its tables. That must not ask more homes than lookups would. */
+  /**
+   * Whether a table may be in a branch. A branch scans its tables, which must not ask more homes
+   * than lookups would. So the table must be global, or have one home.
+   */
   private boolean mayScan(TableScan scan) {
     return !Costs.avoidsScans(context)
         && (scan.table().isGlobal()
@@ -170,7 +183,11 @@ final class JoinSearch {
         method.isAtGateway());
   }
 
-  /** A root determines its branch, even where no written condition says so. */
+  /**
+   * The penalty of {@link JoinWidth} for these parts. The root of a branch determines its other
+   * tables, even where no written condition says so. So the penalty counts only if the roots alone
+   * have it too.
+   */
   private int widthPenalty(List<Part> parts, int inputs) {
     return width.penalty(inputs) == 0
         ? 0
@@ -223,6 +240,11 @@ final class JoinSearch {
       this.requestCost = indexed.map(estimates::requestCost).orElse(0.0);
     }
 
+    /**
+     * The cheapest way to join this part to an order. A lookup within the same partition always
+     * wins. Otherwise it compares a hash table with lookups from the gateway. A hash table that is
+     * too large to be sent to the partitions brings the rows to the gateway, too.
+     */
     Method cheapestAfter(Order order) {
       double outer = order.lastRows();
       double found = indexed.isEmpty() ? 0 : outer * estimates.rows(part.node()) * share;

@@ -30,10 +30,13 @@ import java.util.stream.IntStream;
 final class JoinWidth {
   static final int INPUTS_MAX = 16;
 
-  /** The most {@link Estimates#repeats} of a key. The first limit that gives width 1 counts. */
+  /**
+   * The limits, tried in turn, for how often a value may repeat in a column that counts as a key
+   * ({@link Estimates#repeats}). The first limit that gives all inputs the width 1 is used.
+   */
   private static final List<Integer> REPEATS_MAX = List.of(4, 16, 64);
 
-  /** Finds nothing. */
+  /** Gives no order a penalty. */
   static final JoinWidth UNKNOWN = new JoinWidth(List.of(), Set.of());
 
   /** The positions of two inputs that a condition relates. */
@@ -44,6 +47,7 @@ final class JoinWidth {
   /** For each input, a bit for each one that it determines directly. */
   private final int[] determined;
 
+  /** The width of all inputs together. */
   private final int whole;
 
   private JoinWidth(List<List<ValueSlot>> outputs, Set<Link> determining) {
@@ -101,7 +105,7 @@ final class JoinWidth {
     return penalty(bitsOf(outputs, joined));
   }
 
-  /** The same for a bit for each input. */
+  /** Like {@code penalty(Set)}, for a set with one bit for each input. */
   int penalty(int inputs) {
     return !outputs.isEmpty() && width(inputs) > whole ? 1 : 0;
   }
@@ -113,6 +117,7 @@ final class JoinWidth {
         .sum();
   }
 
+  /** Drops each input that the remaining ones determine, and counts the rest. */
   private int width(int inputs) {
     int needed = inputs;
     for (int i = 0; i < determined.length; i++) {

@@ -13,7 +13,11 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import java.util.List;
 
-/** Decides when the keys of a hash join's outer rows filter the scan of its other side. */
+/**
+ * Decides when a hash join gets a <b>key filter</b>. If the join has few outer rows, their keys are
+ * sent to the scan of the other side as {@code key = ANY (...)}. Its partitions then return only
+ * the partners.
+ */
 record KeyFilters(IndexChoice indexes, Estimates estimates) {
   /** So few outer rows always send their keys. */
   private static final int FEW_ROWS = 1_000;

@@ -44,12 +44,23 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves each condition down to the first node that can test it. There it becomes a lookup in an
- * index, the key of a hash table, or a filter. A condition of a join is one that reads outer slots,
- * so joins and correlated subqueries are planned alike.
+ * Turns a query as it was written into the plan that runs. The steps are: find the homes of its
+ * scans ({@link HomeInference}), arrange its nodes, choose what runs at the partitions ({@link
+ * PushDown}), and drop unread values ({@link Pruning}).
+ *
+ * <p>This class does the arranging. It orders joins, and moves each condition down to the first
+ * node that can test it. There the condition becomes a lookup in an index, the key of a hash table,
+ * or a filter.
+ *
+ * <p>A node is <b>repeated</b> if it runs for each row of another node. It reads that row from its
+ * <b>outer slots</b>. A condition of a join is simply one that reads outer slots, so joins and
+ * correlated subqueries are planned alike.
  */
 public final class Planner {
-  /** The setting without which plans run as they were written. */
+  /**
+   * If this setting is off, queries run as they were written, unless they have policies or
+   * partitioned tables.
+   */
   public static final String REWRITE = "isochrone.rewrite";
 
   /** A condition moves through a projection only while it stays this small. */
@@ -64,7 +75,12 @@ public final class Planner {
   /** If present, joins begin with the table of this column, so that they keep its order. */
   private final Optional<ValueSlot> leading;
 
-  /** Values from rows are never sent to the tables with these OIDs. */
+  /**
+   * Creates a planner for one statement.
+   *
+   * @param distantTables the OIDs of the tables to which values from rows are never sent, because
+   * they could leave their residency domain
+   */
   public Planner(Set<Integer> distantTables, Context context) {
     this(
         context,
@@ -166,7 +182,10 @@ public final class Planner {
     return leaf(planned, rest, isRepeated);
   }
 
-  /** It does not nest, because each level would double the work. */
+  /**
+   * Plans the inputs of a node again, with joins that begin at the table of a column. Empty within
+   * such a second planning, because each level would double the work.
+   */
   private Optional<Node> replan(Node node, ValueSlot column) {
     return leading.isPresent()
         ? Optional.empty()
@@ -174,7 +193,10 @@ public final class Planner {
             new Planner(context, indexes, estimates, homes, Optional.of(column)).planInputs(node));
   }
 
-  /** Like {@link #scanWithoutBranches}, for a table with policies. */
+  /**
+   * Like {@link #scanWithoutBranches}, for a table with policies of row security. The policies are
+   * tested before any condition that could tell of a hidden row.
+   */
   private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = Cursors.concat(conditions, restrictions.of(scan));
     TableScan chosen = isRepeated ? forEachRow(scan, all) : indexes.apply(scan, all);
@@ -197,7 +219,8 @@ public final class Planner {
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
-    // In the other cases, the filter hashes by the branches once it has rejected many rows.
+    // A join by OR gets a plan for each branch only if it has no other equality and no subquery.
+    // Otherwise its filter hashes by the branches at run time, once it has rejected many rows.
     boolean canBranch =
         isRepeated
             && JoinConditions.of(conditions, scan.outputs()).keys().isEmpty()
@@ -209,7 +232,11 @@ public final class Planner {
         : new Alternatives(branches.stream().map(each -> branch(scan, each, conditions)).toList());
   }
 
-  /** Plans one branch of an {@code OR}. Conditions on the outer row alone come first. */
+  /**
+   * Plans one branch of an {@code OR}. Conditions on the outer row alone are tested first. If a
+   * condition of the branch could raise an error, a {@link Fallback} adds a plan with the
+   * conditions as written.
+   */
   private Node branch(TableScan scan, List<Scalar> ofBranch, List<Scalar> asWritten) {
     List<Scalar> rest = new ArrayList<>(ofBranch);
     List<Scalar> ofOuter = take(rest, each -> !Scalars.readsAny(each, scan.outputs()));
@@ -245,8 +272,9 @@ public final class Planner {
   }
 
   /**
-   * A range with one end at the outer row has half of the rows, so it must not take the place of an
-   * equality.
+   * Chooses the index for a scan that runs for each outer row. A range with one end at the outer
+   * row, such as {@code b.time > a.time}, has about half of the rows. So if the chosen index uses
+   * such a range and leaves an equality of the join unused, it chooses again without the range.
    */
   private TableScan forEachRow(TableScan scan, List<Scalar> conditions) {
     TableScan chosen = indexes.apply(scan, conditions);
@@ -266,7 +294,8 @@ public final class Planner {
   }
 
   /**
-   * Conditions that read no row, such as {@code 1 = 0}, are tested once, before any row is read.
+   * Plans a filter. Conditions that read no row, such as {@code 1 = 0}, are tested once, before any
+   * row is read. Volatile conditions stay on top, and all others move down.
    */
   private Node filter(Filter filter, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = new ArrayList<>(Simplifier.conditions(filter.scalars()));
@@ -359,6 +388,10 @@ public final class Planner {
         divided.rest());
   }
 
+  /**
+   * Moves conditions below a projection, by replacing its outputs with their expressions. A
+   * condition stays above if it would grow too large, or if a subquery in it reads an output.
+   */
   private Node project(Project project, List<Scalar> conditions, boolean isRepeated) {
     Map<ValueSlot, Scalar> definitions = pair(project.outputs(), project.scalars());
     List<Scalar> below = new ArrayList<>();
@@ -397,6 +430,11 @@ public final class Planner {
         above);
   }
 
+  /**
+   * Orders a tree of inner joins. Rules choose the order if the join is repeated, must begin at a
+   * certain table, or finds each input by a key. Otherwise costs do, if {@link JoinSearch} can
+   * order the inputs.
+   */
   private Node innerJoin(Join join, List<Scalar> outerConditions, boolean isRepeated) {
     List<Node> inputs = new ArrayList<>();
     List<Scalar> conditions = new ArrayList<>();
@@ -427,8 +465,10 @@ public final class Planner {
   }
 
   /**
-   * Takes the equalities with outer rows that don't help to find the rows of an input. A filter
-   * above the join can hash by them.
+   * Removes and returns the equalities with an outer query's rows that don't help to find the rows
+   * of this input. They go into a filter above the join, which can hash by them.
+   *
+   * @param own the slots of the join so far, including this input
    */
   private List<Scalar> takeOuterEqualities(
       List<Scalar> conditions, Node input, List<ValueSlot> own) {
@@ -439,7 +479,11 @@ public final class Planner {
         each -> JoinLink.isKey(each, own) && (isFound || !JoinLink.isKey(each, input.outputs())));
   }
 
-  /** Costly conditions wait for the step with the fewest rows. */
+  /**
+   * Joins the inputs in the order that {@link JoinSearch} finds. Conditions with correlated
+   * subqueries are costly, so each waits for the step with the fewest rows among those that can
+   * test it.
+   */
   private Node byCost(List<Node> inputs, List<Scalar> conditions) {
     List<Scalar> early = new ArrayList<>(conditions);
     List<Scalar> costly = take(early, Scalars::isCorrelated);
@@ -469,6 +513,7 @@ public final class Planner {
     return requireNonNull(joined);
   }
 
+  /** Plans a branch of {@link JoinGraph} by itself, and puts its rows into a hash table. */
   private Node hashed(Node branch, List<Scalar> conditions) {
     List<Scalar> joining = new ArrayList<>(conditions);
     List<Scalar> local = take(joining, each -> branch.outputs().containsAll(Scalars.slots(each)));

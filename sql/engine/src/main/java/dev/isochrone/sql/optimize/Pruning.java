@@ -24,12 +24,16 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * The last pass over a plan. It drops the values that no node reads from what is hashed, sorted and
- * shipped. On its way back, it lets outer rows be read ahead for joins and subqueries.
+ * The last pass over a plan. On its way down, it finds the slots that later nodes read, and drops
+ * all other values from what is hashed, sorted and sent to the gateway. On its way back, it adds a
+ * {@link ReadAhead} for the joins and subqueries that gain by one.
+ *
+ * @param outerRowsMax tells up to how many outer rows a hash join filters its scan by their keys
  */
 record Pruning(ToIntFunction<Probe> outerRowsMax) {
   /**
-   * The hash table that replaces a lookup gets no key filter, so a join by keys needs no sample.
+   * Prunes the hash table that may replace a {@link KeyLookup}. That table gets no key filter, so
+   * planning a join by keys needs no sample.
    */
   private static final Pruning BELOW_LOOKUP = new Pruning(probe -> 0);
 
@@ -68,6 +72,7 @@ record Pruning(ToIntFunction<Probe> outerRowsMax) {
           new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
       case Filter _, Project _ -> {
         Node outer = inputs.get(0);
+        // Only a filter's first condition is sure to run for each row.
         List<? extends Scalar> always =
             own instanceof Filter ? own.scalars().subList(0, 1) : own.scalars();
         for (Subquery subquery : always.stream().flatMap(Pruning::alwaysRun).toList()) {

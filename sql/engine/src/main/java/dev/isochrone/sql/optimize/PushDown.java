@@ -35,17 +35,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides what runs at the partitions. Each scan begins a chain, which takes the nodes above it
- * while they can travel and gain by it. A {@link Remote} marks its end.
+ * Decides which parts of a plan run at the partitions instead of the gateway.
+ *
+ * <p>Each scan that reads ranges of rows begins a <b>chain</b>. The chain takes the nodes above it,
+ * such as filters, joins and a partial aggregate, as long as they can <b>travel</b>: be sent to the
+ * partitions and run there. Then it gives back the top nodes that gain nothing by travelling. A
+ * {@link Remote} marks its end.
+ *
+ * <p>A join travels if its partners are in the same partition, or by a <b>broadcast</b>: the
+ * gateway sends the hash table of the other side along.
  */
 final class PushDown {
   /** The hash table of a broadcast should stay within a message. */
   static final double BROADCAST_ROWS_MAX = 150_000;
 
-  /** A table of this size always travels, and so few outer rows send their keys instead. */
+  /**
+   * A hash table with at most so many rows is always worth a broadcast. A chain with at most so
+   * many rows takes no larger table, and sends its keys to that table's scan instead.
+   */
   private static final double FEW_ROWS = 1_000;
 
-  /** A join without keys multiplies the rows of a chain. */
+  /**
+   * The most rows that a join without keys may broadcast, because it multiplies the rows of a
+   * chain.
+   */
   private static final double CROSS_ROWS_MAX = 10;
 
   private final Context context;
@@ -62,7 +75,10 @@ final class PushDown {
     return end(grow(node));
   }
 
-  /** Returns a {@link Remote} as long as the chain is open. */
+  /**
+   * Pushes down within a subtree. The result is a {@link Remote} if its chain may still take the
+   * node above.
+   */
   private Node grow(Node node) {
     if (node instanceof TableScan scan) {
       boolean isRange =
@@ -84,7 +100,11 @@ final class PushDown {
             Cursors.concat(List.of(below), node.inputs().stream().skip(1).map(this::of).toList())));
   }
 
-  /** Joins at the gateway that no limit can stop need not try lookups before they hash. */
+  /**
+   * Marks the joins below an aggregate or a sort, which reads all their rows. No limit can stop
+   * such a join early. So if it runs at the gateway, and a hash table is expected to be cheaper, it
+   * need not try lookups first.
+   */
   private Node readToItsEnd(Node node) {
     if (node instanceof Project || node instanceof Filter) {
       return node.withFirstInput(readToItsEnd(node.inputs().get(0)));
@@ -111,7 +131,10 @@ final class PushDown {
     return new Join(readToItsEnd(join.left()), right, join.isOuter());
   }
 
-  /** Conditions that can travel come first, and each subquery gets a filter of its own. */
+  /**
+   * Splits a filter: first come the conditions that can travel, then the others, and then a filter
+   * of its own for each condition with a correlated subquery.
+   */
   private Node filter(List<Scalar> conditions, Node below) {
     List<Scalar> plain = conditions.stream().filter(each -> !Scalars.isCorrelated(each)).toList();
     Map<Boolean, List<Scalar>> byTravel =
@@ -131,7 +154,7 @@ final class PushDown {
     return node;
   }
 
-  /** Adds a node to the chain below it, or else ends that. */
+  /** Adds a node to the chain below it, or else ends that chain. */
   private Node add(Node node) {
     Node below = node.inputs().get(0);
     return below instanceof Remote remote && canTake(remote.input(), node)
@@ -153,7 +176,10 @@ final class PushDown {
     return isPlainLookup(top) ? top : remote;
   }
 
-  /** The limit tells the partitions when to stop, if nothing between them drops rows. */
+  /**
+   * Puts a limit above a node. It moves the limit into the chain if only projections lie between
+   * them, so that the partitions know when to stop.
+   */
   private static Node withLimit(Limit limit, Node below) {
     if (below instanceof Project project) {
       return project.withInput(withLimit(limit, project.input()));
@@ -163,6 +189,10 @@ final class PushDown {
         : limit.withInput(below);
   }
 
+  /**
+   * Whether a join at the top of a chain gains by travelling: its partners are in the same
+   * partition, or it drops more than half of the rows.
+   */
   private boolean isWorthIt(Join join) {
     return (join.right() instanceof KeyLookup lookup
             && Colocation.of(join.left()).holdsFor(lookup, context.store()))
@@ -177,6 +207,10 @@ final class PushDown {
         && top.scalars().size() <= scan.scalars().size();
   }
 
+  /**
+   * Whether a chain can take the node above it. It takes nothing after a {@link Reduction}, whose
+   * outputs the gateway must merge first.
+   */
   private boolean canTake(Node chain, Node node) {
     if (Reduction.of(chain).isPresent()) {
       return false;
@@ -198,7 +232,9 @@ final class PushDown {
   /** A chain that is about to take a node. */
   private final class Chain {
     private final Node top;
+    /** Whether residency forbids sending values from other rows to the chain's table. */
     private final boolean isDistant;
+    /** The slots that get their values at the partition. */
     private final Set<ValueSlot> filled = new HashSet<>();
 
     Chain(Node top) {
@@ -212,7 +248,12 @@ final class PushDown {
       return canRun(node, /* canSendKeys= */ true);
     }
 
-    /** The hash table that replaces a lookup gets no key filter. */
+    /**
+     * Like {@code canRun(Node)}.
+     *
+     * @param canSendKeys whether a hash join could filter its scan by the chain's keys instead of a
+     * broadcast. That is false for the hash table that replaces a lookup
+     */
     private boolean canRun(Node node, boolean canSendKeys) {
       if (node instanceof KeyLookup lookup) {
         if (!Colocation.of(top).holdsFor(lookup, context.store())) {
@@ -249,7 +290,10 @@ final class PushDown {
           > rows * (Costs.BATCH_ROW + share * Costs.HASHED_ROW);
     }
 
-    /** It allows for twice the estimated rows. */
+    /**
+     * Whether the chain's rows are few enough for a key filter, even if they are twice as many as
+     * estimated.
+     */
     private boolean sendsKeys(Probe probe) {
       return estimates.rows(top) <= new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0;
     }
@@ -260,7 +304,7 @@ final class PushDown {
           && !Remote.source(top).readsAllRowHomes();
     }
 
-    /** Partitions don't spill. */
+    /** Whether a node needs little memory for each row of the chain. Partitions can't spill. */
     private boolean isSmallPerRow(Node node) {
       return node instanceof Filter
           || node instanceof Project
@@ -281,6 +325,7 @@ final class PushDown {
     }
 
     private boolean canEvaluate(Scalar scalar) {
+      // The gateway computes a value that depends on no row of the chain, and sends the result.
       if (Portable.isFolded(scalar, filled)) {
         return Portable.is(scalar.type()) && (!isDistant || IndexChoice.isFreeOfRows(scalar));
       } else if (scalar instanceof Scalar.Let let) {

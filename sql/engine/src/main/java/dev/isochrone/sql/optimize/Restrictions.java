@@ -16,13 +16,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The policies of a statement's scans. They are tested directly on the scan, before any condition
- * whose error or effect could tell of a hidden row. Every condition may still choose the index.
+ * Keeps the policies of row security for a statement's scans, and places them in the plan.
+ *
+ * <p>A condition such as {@code 1 / salary > 0} could tell of a hidden row by its error or effect.
+ * So policies are tested directly on the scan, before any such condition. Every condition may still
+ * choose the index.
  */
 public final class Restrictions {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
-  /** By the slot of the scan's key, which all its copies share. */
+  /**
+   * The policies, by the scan's last slot. That slot has the row's key, and all copies of a scan
+   * share it.
+   */
   private final ListMultimap<ValueSlot, Scalar> byScan = ArrayListMultimap.create();
 
   public void add(TableScan scan, List<Scalar> policies) {
@@ -49,7 +55,8 @@ public final class Restrictions {
   }
 
   /**
-   * Filters a scan. The conditions of one filter may be tested in any order, so it can need two.
+   * Filters a scan by its policies and some conditions. The conditions of one filter may be tested
+   * in any order, so those that are not harmless get a second filter above the policies.
    */
   Node filter(Node scan, List<Scalar> conditions) {
     if (of(scan).isEmpty()) {
@@ -60,6 +67,9 @@ public final class Restrictions {
         Filter.of(scan, early), conditions.stream().filter(each -> !early.contains(each)).toList());
   }
 
+  /**
+   * Whether a condition can neither fail nor have an effect: it only compares and combines values.
+   */
   static boolean isHarmless(Scalar condition) {
     return Scalars.parts(condition)
         .allMatch(part ->
@@ -72,7 +82,11 @@ public final class Restrictions {
                 || (part instanceof Quantified each && isComparison(each.operator())));
   }
 
-  /** Those of rows can fail at a field, once the fields before it are equal. */
+  /**
+   * Whether a routine is a comparison that can't fail. The letters are PostgreSQL's categories of
+   * types: boolean, date, enum, number, string, timespan and user-defined. Rows are left out,
+   * because their comparison can fail at a field once the fields before it are equal.
+   */
   private static boolean isComparison(Routine routine) {
     return COMPARISONS.contains(routine.name())
         && "BDENSTU".indexOf(routine.parameters().get(0).category()) >= 0;

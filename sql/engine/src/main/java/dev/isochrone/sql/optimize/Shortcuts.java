@@ -60,6 +60,10 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
         .orElse(limit);
   }
 
+  /**
+   * Adds a shortcut to an aggregate without {@code GROUP BY}, if all its calls are {@code min} or
+   * {@code max}, and each has an index.
+   */
   Node of(Aggregate aggregate, Function<ValueSlot, Optional<Node>> replan) {
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
@@ -114,8 +118,8 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   }
 
   /**
-   * A column of the first key, unless the plan begins with its table already, or the join chooses
-   * the homes of that table.
+   * A column of the first sort key, at whose table the joins could begin instead. Empty if the plan
+   * begins with that table already, or if only the join confines that table to some homes.
    */
   private static Optional<ValueSlot> joinedColumn(Sort sort) {
     Optional<ValueSlot> column = Scalars.slots(sort.keys().get(0).value()).stream().findFirst();
@@ -140,8 +144,10 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   }
 
   /**
-   * A column of the first table, if its rows are joined with a branch. A branch is read in full
-   * before the first result, and a plan that must begin at a given table has none.
+   * A column of the plan's first table, if its rows are joined with a branch: a hash table of
+   * several joined tables. A branch is read in full before the first result, which defeats a
+   * shortcut. Planning again from this column removes it, because a plan that must begin at a given
+   * table has no branches.
    */
   private static Optional<ValueSlot> columnBeforeBranch(Node node) {
     if (node instanceof Join join
@@ -169,7 +175,8 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   }
 
   /**
-   * The rows of a plan, ordered by at least the first key.
+   * A copy of a plan that returns its rows ordered by at least the first key. Empty if no index
+   * gives that order, or a join would first have to build a hash table.
    *
    * @param skipsNulls whether it drops the rows in which that key is null
    */
@@ -217,7 +224,7 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
     return node instanceof Filter filter && filter.input().equals(Values.oneRow());
   }
 
-  /** A hash table reads all its rows, however few are asked for. */
+  /** Whether a node builds a hash table, which reads all its rows however few are asked for. */
   private static boolean hashes(Node node) {
     return node instanceof Probe
         || (!(node instanceof KeyLookup || node instanceof Shortcut)
@@ -225,7 +232,9 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   }
 
   /**
-   * A scan that runs for each outer row must seek by that row, or it passes the same rows again.
+   * An ordered read of a table, with its filter. If the scan runs for each outer row, the index
+   * must seek by that row, and use all equalities of the join. Otherwise it would pass the same
+   * rows again and again.
    */
   private Optional<Node> scan(
       TableScan scan, List<Scalar> conditions, List<SortKey> keys, boolean skipsNulls) {

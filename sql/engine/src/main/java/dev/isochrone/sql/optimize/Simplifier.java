@@ -59,7 +59,8 @@ final class Simplifier {
   }
 
   /**
-   * Adds the comparisons that all alternatives of an {@code OR} have. They may be keys of joins.
+   * Returns a condition, and before it the equalities that all alternatives of its {@code OR} have.
+   * These may be keys of joins: {@code (k AND p) OR (k AND q)} also gives {@code k}.
    */
   private static Stream<Scalar> withCommonParts(Scalar condition) {
     if (!(condition instanceof Scalar.Special or) || or.form() != Form.OR) {
@@ -129,6 +130,10 @@ final class Simplifier {
     };
   }
 
+  /**
+   * Builds an {@code AND} or {@code OR} without needless constants. For {@code AND}, false is
+   * decisive and true is neutral; for {@code OR} it is the other way round.
+   */
   private static Scalar junction(Form form, List<Scalar> operands) {
     Constant decisive = new Constant(Types.BOOL, form == Form.OR);
     Scalar neutral = not(decisive);

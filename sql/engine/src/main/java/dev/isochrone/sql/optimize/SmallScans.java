@@ -19,7 +19,11 @@ import dev.isochrone.sql.schema.Table;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Adds a {@link KeyOrder} above the scan whose order a caller sees in the rows of a plan. */
+/**
+ * Makes small tables appear in the order of their primary keys, as applications expect from
+ * PostgreSQL even without {@code ORDER BY}. It adds a {@link KeyOrder} above the scan whose order
+ * the caller would see in the result.
+ */
 record SmallScans(Context context) {
   /** The aggregates whose result depends on the order of their rows. */
   private static final Pattern COLLECTING = Pattern.compile("(array|string|jsonb?(_object)?)_agg");
@@ -56,7 +60,11 @@ record SmallScans(Context context) {
                 .anyMatch(each -> COLLECTING.matcher(each.call().routine().name()).matches()));
   }
 
-  /** A limit must still end the scan of a large table early, and spare the other homes. */
+  /**
+   * Whether the rows below a limit may be sorted first: the sample shows a small table, and all its
+   * rows have one home. Otherwise the limit must still end the scan early, and spare the other
+   * homes.
+   */
   private boolean isKnownAsSmall(Limit limit) {
     return limit.allNodes().noneMatch(node -> node instanceof Sort || node instanceof Shortcut)
         && Scans.first(limit)

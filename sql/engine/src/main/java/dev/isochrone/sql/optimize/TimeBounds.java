@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Bounds a {@code date} or {@code timestamp} that a comparison converts, as {@code run_at < now()}
- * does. The conversion would hide the column from its indexes. The bounds may be a little wide.
+ * Lets an index serve a comparison that converts its {@code date} or {@code timestamp} column, as
+ * {@code run_at < now()} does. The conversion would hide the column from its indexes. So this class
+ * converts the other value to the column's type instead, and derives bounds from that. The bounds
+ * may be a little wide.
  */
 final class TimeBounds {
   /** More than any zone has changed its clocks at once. */
@@ -54,7 +56,10 @@ final class TimeBounds {
     return new Comparison(column, side + "=", limit, /* isAny= */ false);
   }
 
-  /** A moment in each of the offsets that its zone has around it. */
+  /**
+   * The local times that a moment has under each UTC offset that its zone uses around then. A value
+   * without a zone stays as it is.
+   */
   private static List<LocalDateTime> localTimes(Object value, ZoneId zone) {
     if (!(value instanceof Instant at)) {
       return List.of((LocalDateTime) value);

@@ -21,7 +21,10 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Makes the hash tables of subqueries small, and gives large subqueries one. */
+/**
+ * Rewrites subqueries. It shrinks the hash tables of correlated aggregates and of {@code EXISTS},
+ * and turns a large or correlated {@code IN (SELECT ...)} into {@code EXISTS}.
+ */
 final class Unnesting {
   /** A larger subquery does not become an array, which can't spill. */
   private static final double ARRAY_ROWS_MAX = 100_000;
@@ -32,8 +35,10 @@ final class Unnesting {
   private Unnesting() {}
 
   /**
-   * Groups the rows of a correlated aggregate by their keys before they are hashed. The node that
-   * remains merges at most one state, and so gives the right result for no rows.
+   * Groups the rows of a correlated aggregate by their keys before they are hashed. For {@code
+   * (SELECT count(*) FROM b WHERE b.k = a.k)}, the hash table then has one partial count for each
+   * {@code k}. An aggregate remains above the hash table. It merges at most one partial result, and
+   * so gives the right result for a key without rows.
    */
   static Node aggregate(Node node, Environment environment) {
     if (!(node instanceof Aggregate aggregate && aggregate.input() instanceof Probe probe)
@@ -80,7 +85,7 @@ final class Unnesting {
 
   /**
    * Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large, or runs
-   * for each row that it filters. One that locks rows stays an array, which the recheck of a
+   * for each row that it filters. A subquery that locks rows stays an array, which the recheck of a
    * changed row shares.
    */
   static Scalar membership(Scalar condition, Node input, Estimates estimates) {
@@ -110,7 +115,10 @@ final class Unnesting {
         : condition;
   }
 
-  /** If they read different tables of a join, the array can be the keys of a lookup. */
+  /**
+   * Whether the tested value and the subquery read the same table of a join. If they read different
+   * tables, the subquery's array can be the keys of a lookup, and so is kept.
+   */
   private static boolean readsSameRow(Scalar value, Subquery subquery, Node input) {
     return (input instanceof Join || input instanceof Filter)
         ? input.inputs().stream().anyMatch(each -> readsSameRow(value, subquery, each))

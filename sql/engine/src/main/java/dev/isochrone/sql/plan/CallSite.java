@@ -6,7 +6,11 @@ import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A statement or stored expression, as the functions that it calls see it. Its binder fills it. */
+/**
+ * Describes a statement or stored expression to the user's functions that it calls: the tables that
+ * it reads and writes. Calls use it to check residency, and to keep DDL away from these tables. The
+ * binder fills it, and also notes what the called functions may do.
+ */
 public final class CallSite {
   /** What the functions may do with tables. */
   public enum Effect {

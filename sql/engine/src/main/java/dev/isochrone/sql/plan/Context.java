@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The session, as its statements see it. */
+/**
+ * The session, as its statements see it while they are bound, planned and run. Work without a
+ * client has a context too.
+ */
 public interface Context extends Environment {
   Store store();
 
@@ -40,7 +43,7 @@ public interface Context extends Environment {
     return timeZone().normalized().equals(ZoneOffset.UTC);
   }
 
-  /** Those that the statement which is being planned can name. */
+  /** The variables of a function that the statement which is being planned can name. */
   default Variables variables() {
     return Variables.NONE;
   }
@@ -50,7 +53,7 @@ public interface Context extends Environment {
     return Optional.empty();
   }
 
-  /** The table whose stored texts it binds. */
+  /** The table whose stored texts, such as defaults and checks, are being bound. */
   default Optional<SqlObject> owner() {
     return Optional.empty();
   }
@@ -109,14 +112,18 @@ public interface Context extends Environment {
   /** Has the OID of a sequence once for each value that the statement got from it. */
   Multiset<Integer> sequenceUses();
 
-  /** The next value that was drawn ahead for a statement that may be forwarded. */
+  /**
+   * Takes the next value of a sequence that the gateway has drawn ahead, for a statement that it
+   * may forward to another region.
+   */
   default Optional<Long> takeDrawnId(Sequence sequence) {
     return Optional.empty();
   }
 
   /**
-   * The statement's first search for rows tells this listener if they all seem to be in one other
-   * region. The listener may throw to end the run.
+   * Returns the listener for the statement's first search for rows. The search calls it if all rows
+   * seem to be in one other region. The listener may throw to end the run, so that the statement
+   * can be forwarded there.
    */
   default Consumer<Region> takeHomeListener() {
     return home -> {};

@@ -10,8 +10,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a plan. Not thread-safe. */
+/**
+ * One run of a plan. Plans are immutable, so all state of the run is here: the parameters, the
+ * values of the slots, the memory, and what operators keep between their cursors ({@code once}).
+ * Not thread-safe.
+ */
 public final class Execution {
+  /** The values of one row count against the statement's memory only above this size. */
   private static final int UNCOUNTED_BYTES_MAX = 1 << 20;
 
   private final Environment environment;
@@ -20,12 +25,10 @@ public final class Execution {
   private final IdentityHashMap<Object, Object> kept = new IdentityHashMap<>(2);
   private final Memory memory;
 
-  /**
-   * The size of the values that the running calls of {@link #evaluate} hold, and of the last call's
-   * result.
-   */
+  /** The size of the values that the unfinished calls of {@link #evaluate} have computed so far. */
   private long enclosingBytes;
 
+  /** The size of the result of the last call of {@link #evaluate}. */
   private long lastBytes;
 
   public Execution(Context context, @Nullable Object[] parameters, int slotCount) {
@@ -82,8 +85,8 @@ public final class Execution {
   }
 
   /**
-   * Computes a row, or the operands of a call. It limits their size, also with that of the
-   * enclosing ones.
+   * Computes a row, or the operands of a call. Calls nest, as for {@code f(a, g(b))}. It fails if
+   * these values are too large, alone or together with those of the enclosing calls.
    */
   public @Nullable Object[] evaluate(List<? extends Scalar> scalars) {
     Object[] row = new Object[scalars.size()];
@@ -109,8 +112,8 @@ public final class Execution {
   }
 
   /**
-   * Measuring an array would read all its elements, so it counts as the operands from which it was
-   * made.
+   * The size of the value that was just computed. Measuring an array, a row or JSON would read all
+   * its elements, so it counts as much as the operands from which it was made.
    */
   private long sizeOfLast(@Nullable Object value) {
     if (value instanceof String || value instanceof Bytes) {
@@ -131,7 +134,10 @@ public final class Execution {
     return true;
   }
 
-  /** Computes something once in this run for a part of the plan. */
+  /**
+   * Computes something once in this run, and returns the same object afterwards. The owner, usually
+   * a part of the plan, is the key, and is compared by identity.
+   */
   @SuppressWarnings("unchecked") // Each owner keeps one type.
   public <T> T once(Object owner, Supplier<T> computation) {
     Object value = kept.get(owner);

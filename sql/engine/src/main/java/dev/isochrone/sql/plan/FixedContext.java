@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The context of immutable expressions, which need no session. */
+/**
+ * The context of immutable expressions, such as those of indexes. It uses UTC and the collation C,
+ * and throws if an expression asks for anything of a session.
+ */
 public record FixedContext(Runnable onCheck) implements Context {
   public static final FixedContext UNCANCELLED = new FixedContext(() -> {});
 

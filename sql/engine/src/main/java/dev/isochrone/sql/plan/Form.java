@@ -64,6 +64,10 @@ public enum Form {
     };
   }
 
+  /**
+   * Evaluates {@code AND} or {@code OR} with SQL's nulls. The decisive value ends the evaluation:
+   * false for {@code AND}, and true for {@code OR}.
+   */
   private static @Nullable Boolean junction(
       boolean decisive, List<Scalar> operands, Execution run) {
     boolean hasNull = false;

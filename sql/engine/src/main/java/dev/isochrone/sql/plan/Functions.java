@@ -13,7 +13,10 @@ public interface Functions {
   /** An error in the body of a function. The line is 0 unless it is one of PL/pgSQL. */
   record BodyError(int line, SqlException error) {}
 
-  /** Returns the result, or passes on the values of a set. */
+  /**
+   * Calls a function, and returns its result. A function that returns a set passes each of its
+   * values to {@code set} instead.
+   */
   @Nullable Object call(
       UserCall call, @Nullable Object[] arguments, Consumer<@Nullable Object> set);
 
@@ -23,11 +26,15 @@ public interface Functions {
   /** Plans all statements of a function, and runs none. A trigger function needs its call. */
   List<BodyError> verify(UserFunction function, Optional<TriggerCall> call);
 
-  /** Refuses a table to which the variables of the running functions must not be written. */
+  /**
+   * Throws if the running functions must not write to a table, because their variables may have
+   * values from another residency domain.
+   */
   void checkTarget(Table table);
 
   /**
-   * Returns a new array with the function's row, or null. Only a BEFORE ROW trigger returns one.
+   * Runs a trigger function. For a {@code BEFORE ROW} trigger, it returns the function's row as a
+   * new array, or null if the function has returned none. For other triggers it returns null.
    */
   @Nullable Object @Nullable [] fire(UserFunction function, TriggerCall call);
 

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Proves that the rows of a query satisfy the predicate of an index. It finds only simple proofs.
+ * Proves that the rows of a query satisfy the predicate of a partial index, as {@code x > 5}
+ * implies {@code x > 0} and {@code x IS NOT NULL}. It finds only simple proofs, so false means "not
+ * proved".
  */
 public final class Implication {
   private static final int ELEMENTS_MAX = 100;
@@ -36,8 +38,10 @@ public final class Implication {
           Set.of(1));
 
   /**
-   * A comparison with a constant.
+   * A comparison with a constant. Any other condition {@code c} counts as {@code c = true}, and
+   * {@code NOT c} as {@code c = false}.
    *
+   * @param signs the results of comparing the left operand with the right one that satisfy it
    * @param side 1 if the constant is on the right, otherwise -1
    */
   private record Test(Scalar subject, Set<Integer> signs, int side, Object constant) {
@@ -57,7 +61,11 @@ public final class Implication {
           .filter(any -> left.type().is(right.type()));
     }
 
-    /** Puts the two constants on a line, and tries the points at, between and around them. */
+    /**
+     * Whether each value that passes this test also passes the other one. Only the order of the two
+     * constants matters. So it puts its own constant at 0 and the other at -2, 0 or 2, and tries
+     * the points at, between and around them.
+     */
     boolean implies(Test other) {
       if (!subject.equals(other.subject)) {
         return false;

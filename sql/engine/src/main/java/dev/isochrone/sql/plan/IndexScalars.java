@@ -28,8 +28,9 @@ public final class IndexScalars {
   }
 
   /**
-   * Entries are computed in UTC. A function that only claims to be immutable has other values in
-   * other zones.
+   * Whether an index may be right only for sessions in UTC, because it has a call of a user's
+   * function that involves a {@code timestamptz}. Entries are computed in UTC, and a function that
+   * only claims to be immutable has other values in other zones.
    */
   public static boolean mayNeedUtc(Index index, List<ValueSlot> slots) {
     return Stream.concat(keys(index, slots).stream(), predicate(index, slots).stream())

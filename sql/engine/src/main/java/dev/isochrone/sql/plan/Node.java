@@ -8,7 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** An operator of a plan. Immutable; in one run it has at most one open cursor. */
+/**
+ * An operator of a plan, such as a scan, a filter or a join; not a server of the cluster. It is
+ * immutable, and in one run it has at most one open cursor.
+ *
+ * <p>Nodes don't pass rows to each other. A cursor puts the values of each row into the {@link
+ * ValueSlot}s of the {@link Execution}, where the nodes above it read them.
+ */
 public interface Node {
   /**
    * Puts one row after another into the node's output slots. After the last, it stays at its end.
@@ -28,7 +34,7 @@ public interface Node {
     return outputs();
   }
 
-  /** All that it evaluates. */
+  /** All expressions that it evaluates. */
   List<? extends Scalar> scalars();
 
   default List<Node> inputs() {

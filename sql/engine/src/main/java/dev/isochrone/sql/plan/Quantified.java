@@ -49,6 +49,7 @@ public record Quantified(
   @Override
   public @Nullable Object evaluate(Execution run) {
     Object value = left.evaluate(run);
+    // IN and NOT IN search a hash set if their array is the same for all rows.
     if (isFixed && operator.name().equals(isAll ? "<>" : "=")) {
       Optional<Set<@Nullable Object>> keys =
           array instanceof Constant
@@ -85,6 +86,10 @@ public record Quantified(
     return Optional.of(keys);
   }
 
+  /**
+   * The result of {@code IN} or {@code NOT IN}. Without a match, it is null if the value or an
+   * element is null, unless the array is empty.
+   */
   private @Nullable Boolean search(@Nullable Object value, Set<@Nullable Object> keys) {
     if (value != null && keys.contains(left.type().hashKey(value))) {
       return !isAll;

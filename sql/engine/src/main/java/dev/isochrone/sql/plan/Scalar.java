@@ -129,6 +129,7 @@ public interface Scalar {
     }
   }
 
+  /** An expression that is no function, such as {@code AND} or {@code CASE}; see {@link Form}. */
   record Special(Type type, Form form, List<Scalar> operands) implements Scalar {
     @Override
     public @Nullable Object evaluate(Execution run) {

@@ -100,6 +100,10 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     };
   }
 
+  /**
+   * Puts parentheses around a text, unless pretty printing can leave them out because it binds at
+   * least as tightly as its place needs.
+   */
   private String enclose(String text, Level own, Level around) {
     return isPretty && own.compareTo(around) >= 0 ? text : "(" + text + ")";
   }
@@ -117,7 +121,10 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         + (type.equals(Types.UNKNOWN) ? "" : "::" + typeName(type));
   }
 
-  /** PostgreSQL has operators for mixed integers, so it shows no casts between them. */
+  /**
+   * Prints a cast or a {@code COLLATE}. It hides implicit casts between integers, because
+   * PostgreSQL has operators for mixed integers, and so shows none.
+   */
   private String conversion(Conversion conversion, Level around) {
     Scalar operand = conversion.operand();
     if (!conversion.type().equals(operand.type())
@@ -160,7 +167,10 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return enclose(left + " " + name + " " + right, own, around);
   }
 
-  /** The routine of an extension begins with the extension's name and a dot. */
+  /**
+   * The SQL name of a routine. The internal name of an extension's routine begins with the
+   * extension's name and a dot, which are replaced by the extension's schema.
+   */
   private String functionName(String routine) {
     int dot = routine.indexOf('.');
     return Extension.named(routine.substring(0, Math.max(0, dot)))

@@ -30,8 +30,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with another schema and search path, for binding texts that definitions store. It
- * prints the names of relations and types so that they mean the same to every session.
+ * Wraps a session with another schema and search path, for binding the texts that definitions
+ * store, such as defaults and checks. These texts must mean the same to every session, so it also
+ * resolves and prints the names of relations and types itself. It passes most other calls on to the
+ * session.
  */
 public class StoredContext implements Context {
   private final Context session;
@@ -53,7 +55,7 @@ public class StoredContext implements Context {
     this.searchPath = searchPath;
   }
 
-  /** The session with a transaction beside its own. */
+  /** A view of the session that uses another transaction instead of the session's own. */
   public static StoredContext in(SqlTransaction other, Context session) {
     return new StoredContext(session, session.schema(), session.searchPath()) {
       @Override
@@ -69,7 +71,8 @@ public class StoredContext implements Context {
   }
 
   /**
-   * The same for the texts of a table, which keep the default collation under which it was made.
+   * The context of the defaults and checks of one table. They keep the default collation under
+   * which the table was made.
    */
   public static StoredContext of(Context session, Table table) {
     return new StoredContext(

@@ -9,8 +9,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that is being planned with parameters in the places of literals, so that other values
- * can use its plan. The planner notes here what it has made of the present values.
+ * A statement that is being planned with parameters in the places of literals, so that statements
+ * with other values can share its plan. For example, {@code WHERE id = 7} is planned as {@code
+ * WHERE id = $1}.
+ *
+ * <p>The planner still looks at the present values. It notes here how the plan depends on them: it
+ * <b>pins</b> a parameter that must keep its value, or <b>assumes</b> a test that other values must
+ * pass.
  */
 public final class Template {
   private final List<String> values;

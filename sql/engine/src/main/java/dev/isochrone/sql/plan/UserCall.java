@@ -42,7 +42,10 @@ public record UserCall(
     return run.context().functions().call(this, run.evaluate(operands), value -> {});
   }
 
-  /** Runs the function to its end. Its values last until the next call. */
+  /**
+   * Runs the function to its end, and returns all its values. They stay readable until this call
+   * runs again, or the statement ends.
+   */
   public Iterable<@Nullable Object> generate(Execution run) {
     if (!returnsSet()) {
       return Collections.<@Nullable Object>singletonList(evaluate(run));
@@ -71,7 +74,9 @@ public record UserCall(
     return function.definition().isVolatile() || Scalar.super.isVolatile();
   }
 
-  /** It shows all casts, so that no later overload fits the text better. */
+  /**
+   * The SQL text of the call. It shows all casts, so that no later overload fits the text better.
+   */
   String print(ScalarText text) {
     List<String> arguments = new ArrayList<>();
     for (int i = 0; i < operands.size(); i++) {

@@ -4,8 +4,9 @@ import dev.isochrone.sql.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place for one value of the current row. Each column of each use of a table has its own, so a
- * subquery reads the rows around it like its own, and joins can be reordered freely.
+ * A place for one value of the current row, in the array of an {@link Execution}. It is unrelated
+ * to the slots of partitions. Each column of each use of a table has its own place, so a subquery
+ * reads the rows around it like its own, and joins can be reordered freely.
  *
  * @param id unique in its statement
  * @param relation with the name, for messages; empty for a computed value

@@ -1,6 +1,10 @@
 /**
- * What plans consist of, and what they run in. All values of a running plan are in its numbered
- * slots: nodes fill them, and scalars read them.
+ * What plans consist of, and what they run in.
+ *
+ * <p>A plan is a tree of operators, each a {@code Node}, whose expressions are {@code Scalar}s. An
+ * {@code Execution} is one run of a plan. It keeps all values of the current rows in numbered slots
+ * ({@code ValueSlot}): nodes fill them, and scalars read them. These nodes and slots have nothing
+ * to do with those of the cluster.
  */
 @NullMarked
 package dev.isochrone.sql.plan;

@@ -34,7 +34,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the homes that a read of a table with a {@link Locality} must ask.
+ * Finds the homes that a read of a table with a {@link Locality} must ask. The <b>near</b> home is
+ * the one in which this region looks first, normally its own.
  *
  * <pre>
  *   a read of                  asks
@@ -44,7 +45,9 @@ import org.jspecify.annotations.Nullable;
  *   anything else              all homes
  * </pre>
  *
- * <p>{@link Strays} says when children can be away from their parent.
+ * <p>A table is <b>tied</b> if a valid {@code home_of} key keeps its committed rows in the homes of
+ * their parents. {@link Strays} says when children can still be away from their parent within a
+ * transaction.
  */
 public record HomeSearch(
     TableReader reader, SqlTransaction transaction, Context context, Table table) {
@@ -76,7 +79,8 @@ public record HomeSearch(
     if (table.locality().isEmpty() || !lookup.homes().isEmpty()) {
       return lookup;
     }
-    // Only a plain read has the snapshot in which the parents are read.
+    // Only a read without a guard uses the snapshot in which the parents are read. So a read with a
+    // guard asks all homes.
     return lookup.in(
         parentsIn(lookup)
             .filter(any -> guard == Guard.NONE)
@@ -84,6 +88,10 @@ public record HomeSearch(
             .orElseGet(this::all));
   }
 
+  /**
+   * The parents that a lookup names: its distinct values of the {@code home_of} column. Empty
+   * unless each of its prefixes has such a value.
+   */
   private static Optional<List<Object>> parentsIn(Lookup lookup) {
     OptionalInt position = lookup.index().table().parentPosition();
     int key = position.isEmpty() ? -1 : lookup.index().columns().indexOf(position.getAsInt());
@@ -136,7 +144,11 @@ public record HomeSearch(
     return isTied() ? ownAmong(context.workspace().strays().around(homes)) : all();
   }
 
-  /** The homes of all rows to which {@link Reference#ofHomes} ties rows in these homes. */
+  /**
+   * The homes that can have the relatives of rows in these homes: all rows to which {@link
+   * Reference#ofHomes} ties them. That is all homes while the transaction has a child without a
+   * parent.
+   */
   public List<String> ofRelatives(List<String> homes) {
     Strays strays = context.workspace().strays();
     return strays.awaited().isEmpty() ? ownAmong(strays.around(homes)) : all();
@@ -165,12 +177,18 @@ public record HomeSearch(
         && TableReader.canUse(lookup.index(), transaction);
   }
 
+  /** Whether a lookup should use {@code find}, which asks the near home first. */
   boolean isLocalFirst(Lookup lookup) {
     return table.isByRow() && lookup.isUnique() && TableReader.canUse(lookup.index(), transaction);
   }
 
   /**
-   * Runs a unique lookup. Its last step alone would find all rows, also those that have just moved.
+   * Runs a unique lookup in three steps, each for the values that are still missing. It asks the
+   * near home, then the homes that the local copy suggests, and then the arbiters' claims. Without
+   * usable claims, the last step asks all possible homes.
+   *
+   * <p>The last step alone would find all rows, also those that have just moved. The first two only
+   * save round trips.
    */
   Iterator<@Nullable Object[]> find(Lookup lookup, Guard guard) {
     Consumer<Region> listener = context.takeHomeListener();
@@ -213,7 +231,10 @@ public record HomeSearch(
         Iterators.transform(guesses.iterator(), homes -> get.in(homes.get()).keys().iterator()));
   }
 
-  /** Returns the homes, after the statement has had its chance to travel there. */
+  /**
+   * Returns the given homes. If there is just one, it first tells the listener its region, so that
+   * the statement can be forwarded there. The listener then throws.
+   */
   private List<String> report(List<String> homes, Consumer<Region> listener) {
     if (homes.size() == 1) {
       context

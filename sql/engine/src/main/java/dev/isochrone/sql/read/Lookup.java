@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that an index has for some values. The values have the Java classes of their columns,
- * but may be outside their ranges and modifiers.
+ * A request for the rows that an index has for some values. With an index on {@code (a, b)}, {@code
+ * a IN (1, 2) AND b > 5} has the prefixes {@code [1]} and {@code [2]}, and a lower bound. The
+ * values have the Java classes of their columns, but may be outside their ranges and modifiers.
  *
  * @param prefixes distinct values of the leading columns, all of one length; one empty list for a
- *     bare range. In an inverted index, the only value is a {@link TokenQuery}
+ * bare range. In an inverted index, the only value is a {@link TokenQuery}
  * @param from with {@code to}, the bounds of the next columns
  * @param isCovered whether the entries have all values that the caller reads
  * @param homes where to look in a table with a locality; empty to leave that to the reader
@@ -89,6 +90,7 @@ public record Lookup(
 
   /** For a unique lookup, the stored keys that its rows or entries can have. */
   public List<Key> keys() {
+    // A fast path for one key, which needs no set.
     if (prefixes.size() == 1
         && homes.size() == (index.table().locality().isEmpty() ? 0 : 1)
         && !index.isClaims()) {

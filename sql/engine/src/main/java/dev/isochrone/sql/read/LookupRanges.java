@@ -48,7 +48,8 @@ public final class LookupRanges {
             .filter(range -> range.prefix().stream().allMatch(KeyValues::fits))
             .distinct()
             .toList();
-    // Without their bounds, ranges of entries could overlap.
+    // A bound can be too long for a key. Without it, ranges of entries could overlap, so the whole
+    // index is read instead.
     return ranges.stream().allMatch(range -> storable(range).equals(range))
         ? ranges
         : List.of(ScanRange.ALL);
@@ -61,7 +62,7 @@ public final class LookupRanges {
         : homes.stream().map(home -> HomeKeys.under(home, range));
   }
 
-  /** Selects at least the rows of a lookup in an index per copy. */
+  /** Selects at least the rows of a lookup in the index of a multi-master table. */
   static IndexFilter filter(Lookup lookup) {
     return new CopyIndex(lookup.index())
         .filter(
@@ -97,6 +98,9 @@ public final class LookupRanges {
                 .isPresent();
   }
 
+  /**
+   * The range of the table's keys for one prefix and the lookup's bounds; empty if no key is in it.
+   */
   private static Optional<ScanRange> ofKey(Lookup lookup, List<Object> prefix) {
     Optional<Bound> lower = lookup.from().filter(bound -> !bound.values().isEmpty());
     Optional<Key> from =
@@ -116,7 +120,10 @@ public final class LookupRanges {
     return isEmpty ? Optional.empty() : Optional.of(new ScanRange(first, from, to));
   }
 
-  /** The key before or after all rows with a bound's values; empty at the end of the prefix. */
+  /**
+   * The key before or after all rows that have the prefix and a bound's values. Empty if no key
+   * with that prefix comes after them.
+   */
   private static Optional<Key> edge(
       Index index, List<Object> prefix, Bound bound, boolean isAfter) {
     Key key =

@@ -35,7 +35,11 @@ import org.jspecify.annotations.Nullable;
  * this class gives back the locks that PostgreSQL would not have taken.
  */
 public record RowLocker(SqlTransaction transaction, Table table) {
-  /** Keeps the work linear if many rows of a statement have holders. */
+  /**
+   * Each further request of {@code lockInOrder} tries so many rows for each row that the round
+   * before has locked. That keeps the work linear if other transactions hold many rows of a
+   * statement.
+   */
   private static final int TRIED_PER_TAKEN = 16;
 
   /**
@@ -48,7 +52,10 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return lockFound(found, mode, wait, /* isSorted= */ false);
   }
 
-  /** The same. It waits for sorted rows in their order, and for others in that of their keys. */
+  /**
+   * Like {@code lockFound(List, RowLockMode, LockWait)}. If the statement has sorted the rows, it
+   * waits for them in that order, and otherwise in the order of their keys.
+   */
   public List<Optional<@Nullable Object[]>> lockFound(
       List<@Nullable Object[]> found, RowLockMode mode, LockWait wait, boolean isSorted) {
     List<Key> keys = Lists.transform(found, RowCodec::keyOf);
@@ -77,11 +84,11 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Locks the row with a key without reading it first, which saves a request. Empty if the caller
-   * must read it after all, because it may be absent or unwanted.
+   * Locks the row with a key without reading it first, which saves a request.
    *
    * @param isAnyWanted whether the key is the only condition, so that it can wait for an unread row
-   * @return the result of {@link #lockFound} for that row
+   * @return a list with the result of {@link #lockFound} for that row. The list is empty if the
+   * caller must read the row after all, because it may be absent or unwanted
    */
   public List<Optional<@Nullable Object[]>> lockUnread(
       Key key,
@@ -113,7 +120,12 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return row;
   }
 
-  /** Locks the keys of new rows. Returns the position of a key that has a row already, or -1. */
+  /**
+   * Locks the keys of new rows. Returns the position of a key that has a row already, or -1.
+   *
+   * <p>It first tries all keys without waiting. If another transaction holds one, it gives the
+   * locks back, waits for the writers, and locks again only if no key has a row.
+   */
   public int claim(List<Key> keys) {
     LockWait first = rows().canUnlock() ? LockWait.SKIP_LOCKED : LockWait.WAIT;
     List<LockedRow> rows = lock(keys, RowLockMode.WRITE, first);
@@ -130,8 +142,9 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Strengthens the locks of rows whose unique columns change. It waits without the weaker lock,
-   * because the transactions with children of a row may still update it.
+   * Strengthens the locks of rows whose unique columns change. If it must wait, it first gives up
+   * the weaker lock, because the transactions that have written children of a row may still update
+   * that row. It fails with 40001 if a row has changed meanwhile.
    */
   public void lockKeys(List<@Nullable Object[]> lockedRows) {
     List<Key> keys = Lists.transform(lockedRows, RowCodec::keyOf);
@@ -153,8 +166,9 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Applications avoid deadlocks by locking in one order. So this tries all rows at once, but waits
-   * for one only with the rows before it in hand.
+   * Locks rows as if it took them one by one, because applications avoid deadlocks by locking in
+   * one order. It tries many rows at once without waiting. At the first row that another
+   * transaction holds, it gives back the locks of the later rows, and waits for that row alone.
    */
   private List<LockedRow> lockInOrder(List<Key> keys, RowLockMode mode, boolean isSorted) {
     if (keys.size() < 2 || !rows().canUnlock()) {
@@ -182,7 +196,10 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return keys.stream().map(key -> Objects.requireNonNull(byKey.get(key))).toList();
   }
 
-  /** Locks stored keys, and in a global table all their replicas if the mode is exclusive. */
+  /**
+   * Locks stored keys. A global table stores each row under every home, and an exclusive mode locks
+   * all these keys.
+   */
   public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
     if (keys.isEmpty()) {
       return List.of();
@@ -199,7 +216,10 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return rows;
   }
 
-  /** Locks each row of a global table in all homes or in none. Their order prevents deadlocks. */
+  /**
+   * Locks each row of a global table in all homes, or in none if it is skipped in one. All writers
+   * take the homes in the same order, which prevents deadlocks.
+   */
   private List<LockedRow> lockReplicas(List<Key> keys, RowLockMode mode, LockWait wait) {
     List<List<LockedRow>> byHome = new ArrayList<>();
     for (String home : table.homes()) {
@@ -224,6 +244,7 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return rows;
   }
 
+  /** Unlocks the unwanted rows, except those whose locks the transaction held before. */
   private void giveBack(List<Key> keys, List<LockedRow> rows, Predicate<LockedRow> isUnwanted) {
     List<Key> unwanted = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {

@@ -42,8 +42,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads tables in a transaction, lazily. A row has the table's columns, followed by its {@link
- * Key}.
+ * Reads tables in a transaction, lazily: by scans, keys and indexes. A row has the table's columns,
+ * followed by its {@link Key}.
+ *
+ * <p>A secondary index is a hidden table of <b>entries</b>, each of which names a row. A lookup
+ * reads entries, gets their rows in batches, and drops each entry that is left over because its row
+ * is gone or has other values. The {@link Guard} of a read says what protects it against other
+ * writers.
  */
 public final class TableReader {
   /** The rows that a lookup first fetches for each prefix, because its caller may stop early. */
@@ -72,12 +77,15 @@ public final class TableReader {
     return scan(table, homeRanges(table, homesOf(table).all()), guard);
   }
 
-  /** The same for a caller that takes all of them; see {@link RowScan#isToEnd}. */
+  /** Reads all rows, for a caller that takes all of them; see {@link RowScan#isToEnd}. */
   public Iterator<@Nullable Object[]> scanToEnd(Table table, Guard guard) {
     return scanToEnd(table, table.codec()::decode, guard);
   }
 
-  /** The same with a decoder, which may leave out columns: {@link RowCodec#decoderOf}. */
+  /**
+   * Reads all rows to their end with a decoder, which may leave out columns: {@link
+   * RowCodec#decoderOf}.
+   */
   public Iterator<@Nullable Object[]> scanToEnd(
       Table table, BiFunction<Key, Document, @Nullable Object[]> decoder, Guard guard) {
     RowScan all = RowScan.of(homeRanges(table, homesOf(table).all())).toEnd();
@@ -130,7 +138,7 @@ public final class TableReader {
                 batch -> fetch(lookup.index().table(), batch, Guard.NONE)));
   }
 
-  /** The same without fetching the rows. */
+  /** Like {@code findByTokens}, but returns only the keys of the rows. */
   public Optional<Iterator<Key>> keysByTokens(Lookup lookup) {
     return new TokenReader(
             transaction, context, homesOf(lookup.index().table()).confine(lookup, Guard.NONE))
@@ -162,7 +170,10 @@ public final class TableReader {
                     batch -> fetchByEntries(table, lookup, batch, Guard.NONE)));
   }
 
-  /** The same without fetching the rows that entries name. */
+  /**
+   * Like {@link #findInOrder}, but returns the stored rows or entries, and fetches no row that an
+   * entry names.
+   */
   public Optional<Iterator<Row>> keysInOrder(
       Lookup lookup, ScanDirection direction, int rowsExpected) {
     Table table = lookup.index().table();
@@ -181,7 +192,10 @@ public final class TableReader {
             : transaction.table(spec(lookup.index())).scan(RowScan.of(ranges, order), Guard.NONE));
   }
 
-  /** Entries agree with their rows only in a snapshot from after their build. */
+  /**
+   * Whether the transaction can read by an index. Entries agree with their rows only in a snapshot
+   * from after the index was built.
+   */
   public static boolean canUse(Index index, SqlTransaction transaction) {
     return index.isKey() || index.isPerCopy() || !transaction.snapshot().isBeforeIndex(spec(index));
   }
@@ -257,7 +271,8 @@ public final class TableReader {
     } else if (guard != Guard.PRESENCE) {
       return rowsOf(table, lookup, entries(lookup, guard), guard);
     }
-    // The holder for which a row's lock has waited may have changed the entry.
+    // Getting a row may wait for the holder of its lock, which may change the entry meanwhile. So
+    // the entries are read again, until they stay the same.
     for (List<Row> entries = Lists.newArrayList(entries(lookup, guard)); ; ) {
       List<@Nullable Object[]> rows =
           Lists.newArrayList(rowsOf(table, lookup, entries.iterator(), guard));
@@ -270,7 +285,9 @@ public final class TableReader {
   }
 
   /**
-   * A row that has a unique value is the only one, so a right guess saves the read of its entry.
+   * Finds the row of one unique value. It first tries an entry that the node knows without a
+   * request, and that may be outdated. If that entry's row has the value, no other row does, which
+   * saves reading the entry from its leader.
    */
   private Iterator<@Nullable Object[]> findUnique(Table table, Lookup lookup, Key entry) {
     return transaction
@@ -294,7 +311,8 @@ public final class TableReader {
   public Iterator<@Nullable Object[]> fetchByEntries(
       Table table, Lookup lookup, List<Row> entries, Guard guard) {
     Index index = lookup.index();
-    // The history of a unique entry keeps an erased row if another row has had the value, too.
+    // A read of the past gets the rows of a unique index even if the index covers it. The history
+    // of a unique entry keeps an erased row if another row has had the value, too.
     boolean isAsOf = transaction.stored().options().level().moment().isPresent();
     if (lookup.isCovered() && !(index.isUnique() && isAsOf)) {
       return Iterators.transform(entries.iterator(), index::coveredRow);
@@ -307,7 +325,8 @@ public final class TableReader {
   }
 
   /**
-   * Those stored keys of a unique index that belong to a row, unlike entries that are left over.
+   * Returns those of these stored keys of a unique index that are in use by a row. An entry that is
+   * left over does not count.
    */
   public Set<Key> taken(Index index, List<Key> keys, Guard guard) {
     List<Row> found = Lists.newArrayList(existing(spec(index), keys, guard, () -> Row::new));

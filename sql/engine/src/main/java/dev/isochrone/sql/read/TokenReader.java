@@ -36,14 +36,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys of at least the rows that a {@link TokenQuery} admits, each once.
+ * Searches an inverted index. It finds the keys of at least the rows that a {@link TokenQuery}
+ * admits, each once. A row is admitted if it has a token of each <b>clause</b>: {@code (a OR b) AND
+ * c} has two clauses. The caller checks the rows, so any clause may be left out.
  *
  * <p>The entries of a token are in the order of their rows, so the clauses are intersected by a
  * lazy merge. A clause that is far denser than another leaves the merge, because fetching the rows
- * is cheaper than passing its entries. A clause with a prefix or many tokens must be sorted first.
+ * is cheaper than passing its entries. A clause with a prefix or many tokens must be sorted first,
+ * and is left out if it is too large for that.
  */
 record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
-  /** The tokens of a clause that each get their own scan. */
+  /**
+   * A clause with up to so many tokens gets a scan for each token, and merges them. A larger clause
+   * is sorted.
+   */
   private static final int MERGED_TOKENS_MAX = 4;
 
   /** For all sorted clauses together. */
@@ -53,7 +59,12 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
   private static final int PAGE_ENTRIES = 512;
   private static final Comparator<Posting> ORDER = Comparator.comparing(Posting::position);
 
-  /** A row that has a token. Rows in different homes can have the same position. */
+  /**
+   * A row that has a token.
+   *
+   * @param position the bytes of the row's key, which order the entries of a token. They lack the
+   * home, so rows in different homes can have the same position
+   */
   private record Posting(Bytes position, Key row) {}
 
   /** Empty if no clause narrows the search. */
@@ -69,6 +80,7 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
           Iterators.mergeSorted(terms.stream().map(term -> read(Set.of(term))).toList(), ORDER);
       List<Posting> first =
           Lists.newArrayList(Iterators.limit(rest, TableReader.FIRST_BATCH_ROWS / 2));
+      // A clause with few rows is the answer by itself.
       if (!rest.hasNext()) {
         return Optional.of(first.stream().map(Posting::row).distinct().iterator());
       }
@@ -155,6 +167,8 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
           return rows.iterator();
         }
         behind.next();
+        // Drops a clause once skipping its entries has cost more than fetching the rows of the
+        // sparser clause would.
         if (passed.add(behind, 1)
             > PAGE_ENTRIES + passed.count(ahead) * Costs.KEY / Costs.HASHED_ROW) {
           clauses.remove(behind);

@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  */
 final class BodyCheck {
   /**
-   * The fields of a record can depend on the branch, on the trigger's table or on a computed query.
+   * Matches the errors about the fields of a record, which are ignored. These fields can depend on
+   * the branch, on the trigger's table or on a computed query, and so are unknown without a run.
    */
   private static final Pattern OF_RECORD = Pattern.compile("record \"|could not identify column ");
 
@@ -41,7 +42,10 @@ final class BodyCheck {
     return errors;
   }
 
-  /** Notes the error of a step. A missing privilege is none, because the callers may have it. */
+  /**
+   * Runs one step of the check, and notes its error. A missing privilege is not noted, because the
+   * function's callers may have it.
+   */
   void attempt(Runnable step) {
     host.tryWork(/* isVolatile= */ false, step)
         .filter(error -> error.state() != SqlState.INSUFFICIENT_PRIVILEGE)
@@ -53,13 +57,17 @@ final class BodyCheck {
     program.statements().forEach(sql -> attempt(sql::parsed));
   }
 
-  /** The frame has the parameters, or the variables of a trigger. */
+  /**
+   * Plans all statements of a body. The frame must have the parameters, or the variables of a
+   * trigger.
+   */
   void plan(Program program, Frame frame, Type result) {
     frame.declare("", "found", new Datum(Types.BOOL, false));
     frame.declare("", "$0", new Datum(result, null));
     new Walk(frame).block(program.block().orElseThrow());
   }
 
+  /** Visits each statement once, and tracks the types of the variables, but no values. */
   private final class Walk {
     private final Frame frame;
     private final Evaluator values;
@@ -69,7 +77,10 @@ final class BodyCheck {
       this.values = new Evaluator(runner, frame);
     }
 
-    /** A declaration that fails ends the block, whose other errors would only repeat it. */
+    /**
+     * Checks a block. A declaration that fails ends the check of the block, whose other errors
+     * would only repeat it.
+     */
     void block(Pl.Block block) {
       int outer = frame.size();
       attempt(() -> {
@@ -165,6 +176,7 @@ final class BodyCheck {
       }
     }
 
+    /** Gives a variable that is declared as {@code record} the type of an assigned row. */
     private void assign(Frame.Variable variable, Type type) {
       if (variable.declared.equals(Types.RECORD) && type.isRow()) {
         variable.content = new Datum(type, null);

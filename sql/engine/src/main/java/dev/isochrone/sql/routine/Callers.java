@@ -24,8 +24,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The statements that are waiting for functions. It protects their tables from DDL, and keeps
- * functions from carrying resident rows out of their domain.
+ * The stack of statements that are waiting for functions which they have called. It has two jobs.
+ *
+ * <p>It keeps a function's DDL away from the tables that a waiting statement uses.
+ *
+ * <p>It also keeps functions from taking values out of a residency domain. A table is
+ * <b>resident</b> if it has such a domain. Once a function may have values of that table in its
+ * variables, the table is <b>carried</b>. Later statements may then write only tables within the
+ * domain, and their reads are checked too, because a lookup sends values. For example, after {@code
+ * SELECT email INTO v FROM eu_users}, a function can't insert anything into a table without
+ * residency.
  */
 final class Callers {
   private static final int DEPTH_MAX = 100;
@@ -70,6 +78,8 @@ final class Callers {
     } finally {
       sites.pop();
     }
+    // A function without a result gives nothing to its caller. Otherwise the caller's tables must
+    // suit what the function has read.
     if (!usesResult) {
       carried = outer;
     } else if (!carried.isEmpty()) {
@@ -90,7 +100,13 @@ final class Callers {
     Residency.requireKept(carried, table);
   }
 
-  /** Runs a statement of a function. Its rows and errors can show values of its tables. */
+  /**
+   * Runs a statement of a function, after checking its tables against the carried ones. Its own
+   * resident tables are carried afterwards if the function gets its rows, or if it fails, because
+   * an error can show values too.
+   *
+   * @param tables the statement's tables, and whether it writes them
+   */
   Returned run(Map<Table, Boolean> tables, boolean usesRows, Supplier<Returned> statement) {
     ImmutableSet<Table> outer = carried;
     if (!outer.isEmpty()) {
@@ -123,7 +139,13 @@ final class Callers {
     }
   }
 
-  /** Runs DDL, unless it would change what a waiting statement has planned for. */
+  /**
+   * Runs DDL of a function, and fails if it changes a table that a waiting statement has planned
+   * for.
+   *
+   * @param isComputed whether the text comes from {@code EXECUTE}, and so could contain carried
+   * values
+   */
   Returned define(
       Definition statement, boolean isComputed, Resolver resolver, Supplier<Returned> work) {
     if (isComputed && !carried.isEmpty() && !(statement instanceof Definition.Truncate)) {

@@ -15,7 +15,10 @@ final class Conditions {
 
   private Conditions() {}
 
-  /** A raised error keeps its own state, so that no raised 40001 makes its statement run again. */
+  /**
+   * Runs a {@code RAISE}. The user's error code is only reported, and the error keeps the state of
+   * its level. So a raised 40001 does not make its statement run again.
+   */
   static void raise(Pl.Raise raise, Evaluator values) {
     Map<String, String> options = new HashMap<>();
     raise
@@ -62,6 +65,10 @@ final class Conditions {
     return message.toString();
   }
 
+  /**
+   * Whether a handler catches an error: by its code, by the code of its class, or by {@code
+   * OTHERS}.
+   */
   static boolean handles(Pl.Handler handler, SqlException error) {
     List<String> conditions = handler.conditions();
     String code = error.code();

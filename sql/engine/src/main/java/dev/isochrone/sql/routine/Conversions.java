@@ -30,7 +30,10 @@ final class Conversions {
     this.context = context;
   }
 
-  /** Converts rows by position. A bare {@code record} takes any row as it is. */
+  /**
+   * Converts a value to a type. The fields of a row are converted by position, and a bare {@code
+   * record} takes any row as it is.
+   */
   Datum convert(Datum datum, Type to) {
     Type from = datum.type();
     if (from.equals(to) || (to.equals(Types.RECORD) && from.isRow())) {
@@ -59,6 +62,7 @@ final class Conversions {
     return convert(datum, to).value();
   }
 
+  /** The new value of a container after {@code container[index] := element}. */
   Datum withElement(Datum container, Datum index, Datum element) {
     Datum converted = convert(element, container.type().element().orElse(container.type()));
     List<Type> types = List.of(container.type(), index.type(), converted.type());
@@ -68,6 +72,7 @@ final class Conversions {
             .evaluate(new Object[] {container.value(), index.value(), converted.value()}, context));
   }
 
+  /** The cached expression for these types. A change of the schema empties the cache. */
   private RowExpression bind(List<Type> types, Function<Resolver, RowExpression> binder) {
     if (!context.schema().equals(boundFor) || bound.size() >= BOUND_MAX) {
       boundFor = context.schema();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Evaluates the SQL in one call of PL/pgSQL, and assigns its results to variables. */
 record Evaluator(FunctionRunner runner, Frame frame) {
+  /** Runs an expression as a query. It asks for two rows, to notice a second one. */
   Datum evaluate(EmbeddedSql expression) {
     try (Returned returned = runner.run(expression, frame, 2, /* usesRows= */ true)) {
       if (returned.rowType().fields().size() != 1) {
@@ -53,8 +54,8 @@ record Evaluator(FunctionRunner runner, Frame frame) {
   }
 
   /**
-   * Runs the statements of a computed text, which see only their arguments. Returns the last
-   * result.
+   * Runs {@code EXECUTE}. The statements of its text see only their arguments and the transition
+   * tables, and no variables. Returns the result of the last statement.
    */
   Returned execute(Pl.Dynamic dynamic, long rowsMax, boolean usesRows) {
     String source = text(dynamic.text()).orElseThrow(() -> isNull("the query string of EXECUTE"));
@@ -125,6 +126,7 @@ record Evaluator(FunctionRunner runner, Frame frame) {
 
   void assign(Pl.Target target, Datum value) {
     List<String> parts = target.parts();
+    // The target begins with a variable's name, or with a label and a name. The rest are fields.
     int length = (parts.size() > 1 && frame.variable(parts.subList(0, 2)).isPresent()) ? 2 : 1;
     Frame.Variable variable = variable(parts.subList(0, length));
     set(variable, parts.get(length - 1), replace(variable.content, target, length, value));

@@ -16,11 +16,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables of one call, as a stack. A statement always meets the same names, so its plan reads
- * their values as parameters by position.
+ * The variables of one call of a function, as a stack. A block pushes its declarations and removes
+ * them at its end, and the newest entry with a name hides the older ones.
+ *
+ * <p>A statement always meets the same names at the same positions. So its plan reads the variables
+ * as parameters, by their positions in the stack.
  */
 public final class Frame implements Variables {
-  /** The prefix of transition tables. No variable can have it. */
+  /**
+   * The prefix of the entries that hold a trigger's transition tables. No variable's name can have
+   * it.
+   */
   private static final String TABLES = "\0";
 
   private static final long TREE_BYTES_PER_CHARACTER = 8;
@@ -41,6 +47,11 @@ public final class Frame implements Variables {
     }
   }
 
+  /**
+   * A name of a variable.
+   *
+   * @param label that of the block or function, which can qualify the name
+   */
   private record Entry(String label, String name, Variable variable, boolean isAlias) {}
 
   private final List<Entry> entries = new ArrayList<>();
@@ -78,7 +89,10 @@ public final class Frame implements Variables {
     variable.content = content;
   }
 
-  /** Counts the memory of parsing a text, which recursion could multiply. */
+  /**
+   * Counts the memory for parsing a text, which recursion could multiply. A nameless variable holds
+   * these bytes, so that {@code truncate} releases them.
+   */
   void reserveFor(String source) {
     Variable tree = declare("", "", Datum.NULL);
     tree.bytes = TREE_BYTES_PER_CHARACTER * source.length();

@@ -34,16 +34,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls functions, procedures and blocks for one context. Not thread-safe. */
+/**
+ * Calls users' functions, procedures and {@code DO} blocks for one context. Each call gets a {@link
+ * Frame} for its variables. An {@link Interpreter} or a {@link SqlBody} runs the body, and the
+ * {@link Host} plans and runs each statement in it. Not thread-safe.
+ */
 public final class FunctionRunner implements Functions {
   private final Library library;
   private final Context context;
   private final Host host;
   private final Callers callers;
   private final Conversions conversions;
+  /** By the OIDs of tables, how many statements of volatile functions have named them. */
   private final Map<Integer, Long> uses = new HashMap<>();
 
-  /** That of all variables, until the outermost function returns. */
+  /** The memory of all variables. It lasts until the outermost function returns. */
   private Memory.@Nullable Account variables;
 
   /** False while a stable or immutable function runs, also in the functions that it calls. */
@@ -100,7 +105,10 @@ public final class FunctionRunner implements Functions {
         });
   }
 
-  /** Declares the parameters, and returns those for output. SQL sees only the others. */
+  /**
+   * Declares the parameters by number and by name, and returns the variables of those for output. A
+   * function in the language SQL sees only its input parameters.
+   */
   private static List<Frame.Variable> declare(
       Frame frame, UserFunction function, List<Type> types, @Nullable Object[] arguments) {
     FunctionDefinition definition = function.definition();
@@ -117,6 +125,7 @@ public final class FunctionRunner implements Functions {
           outputs.add(variable);
         }
       }
+      // The call of a procedure also has arguments for its output parameters.
       given += (isInput || definition.isProcedure()) ? 1 : 0;
     }
     return outputs;
@@ -187,6 +196,10 @@ public final class FunctionRunner implements Functions {
     }
   }
 
+  /**
+   * Runs work with a new frame. The outermost call also opens and releases the memory of all
+   * variables.
+   */
   private void withFrame(Program.NameConflict onConflict, Consumer<Frame> work) {
     if (variables == null) {
       Memory memory = context.memory().sibling();
@@ -209,6 +222,7 @@ public final class FunctionRunner implements Functions {
 
   Host.Plan plan(EmbeddedSql sql, Frame frame) {
     Host.Plan plan = host.plan(sql, frame);
+    // Variables are bound by the frame, so any remaining parameter is a $n that the function lacks.
     int parameters = plan.command().map(command -> command.parameterTypes().size()).orElse(0);
     if (parameters > 0) {
       throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $%s", parameters);

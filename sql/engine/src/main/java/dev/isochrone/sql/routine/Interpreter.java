@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one call of PL/pgSQL by walking its tree. */
 final class Interpreter {
-  /** No block or loop has this label, so it leaves them all. */
+  /** Stands for {@code RETURN}. No block or loop has this label, so this exit leaves them all. */
   private static final Pl.Exit RETURN = new Pl.Exit(/* continues= */ false, "\0");
 
   private final FunctionRunner runner;
@@ -42,10 +42,13 @@ final class Interpreter {
   /** The errors whose handlers are running. */
   private final Deque<SqlException> handled = new ArrayDeque<>(0);
 
-  /** While it is set, blocks and loops end until one of them is its target. */
+  /**
+   * The pending {@code EXIT}, {@code CONTINUE} or {@code RETURN}. While it is set, blocks and loops
+   * end until one of them is its target.
+   */
   private Pl.@Nullable Exit exit;
 
-  /** The last error whose context names this call. */
+  /** The last error to which this call has added its place, so that no error gets that twice. */
   private @Nullable SqlException located;
 
   private @Nullable Datum result;
@@ -68,6 +71,7 @@ final class Interpreter {
     try (cursors) {
       block(program.block().orElseThrow());
       if (!needsResult()) {
+        // The empty text is the value of the type void.
         return results.outputs().isEmpty() ? "" : outputs();
       } else if (result == null) {
         throw SqlState.FUNCTION_EXECUTED_NO_RETURN_STATEMENT.error(
@@ -85,6 +89,7 @@ final class Interpreter {
     return results.set().isEmpty() && results.outputs().isEmpty() && !results.type().is(Types.VOID);
   }
 
+  /** The result from the output parameters: the value of the only one, or a row of all. */
   private @Nullable Object outputs() {
     List<@Nullable Object> fields = new ArrayList<>();
     results.outputs().forEach(output -> fields.add(output.content.value()));
@@ -187,6 +192,10 @@ final class Interpreter {
     }
   }
 
+  /**
+   * Runs a block with {@code EXCEPTION}. After an error, the body's work is undone, the cursors
+   * that it has opened are closed, and the first matching handler runs.
+   */
   private void guarded(Pl.Block block) {
     Set<String> outerCursors = cursors.openNames();
     SqlException error = runner.tryWork(() -> lines(block.body())).map(this::locate).orElse(null);
@@ -241,6 +250,7 @@ final class Interpreter {
           frame.declare(
               loop.label(), each.targets().get(0).parts().get(0), new Datum(Types.RECORD, null));
         }
+        // A loop without rows sets its variables to null.
         if (returned.count() == 0) {
           values.assignRow(each.targets(), returned.first());
         }
@@ -312,6 +322,11 @@ final class Interpreter {
         : runner.run((EmbeddedSql) source, frame, rowsMax, usesRows);
   }
 
+  /**
+   * Runs an SQL statement or an {@code EXECUTE}, and assigns its first row to the targets of {@code
+   * INTO}. For a statement with {@code INTO} it takes only one row, or two with {@code STRICT}, to
+   * notice a second one.
+   */
   private void runSql(Pl.Run run) {
     Statement fixed = run.source() instanceof EmbeddedSql sql ? sql.parsed().statement() : null;
     if (fixed instanceof Control.Call) {

@@ -16,7 +16,12 @@ import java.util.function.Supplier;
 final class LocalCursors implements AutoCloseable {
   private record Open(Returned returned, Iterator<Datum> rest) {}
 
-  /** Its query sees the first variables of the frame. */
+  /**
+   * A declared cursor.
+   *
+   * @param variables the size of the frame at the declaration. The cursor's query sees only these
+   * first variables
+   */
   private record Declared(Pl.DeclareCursor cursor, int variables) {}
 
   private final Evaluator values;
@@ -66,6 +71,7 @@ final class LocalCursors implements AutoCloseable {
       throw SqlState.DUPLICATE_CURSOR.error("cursor \"%s\" already in use", name);
     }
     Returned returned = query.get();
+    // A statement that returns no rows makes iterator() throw, so its memory is released first.
     if (returned.type().isEmpty()) {
       returned.close();
     }

@@ -58,7 +58,10 @@ record SqlBody(FunctionRunner runner, UserFunction function, Frame frame) {
     }
   }
 
-  /** Whether the only column is the result, and not its field. Fails unless the columns fit. */
+  /**
+   * Whether the only column is the result itself, instead of a field of a resulting row. Fails
+   * unless the columns fit the result's type.
+   */
   private boolean isOneValue(List<Type> columns, Type result) {
     if (columns.size() == 1
         && !function.definition().isProcedure()

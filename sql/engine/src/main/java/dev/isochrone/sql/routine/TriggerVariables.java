@@ -79,6 +79,10 @@ final class TriggerVariables {
     return row == null ? null : RowCodec.values(row, positions);
   }
 
+  /**
+   * The table's row for the fields that the function has returned. Hidden values come from the
+   * trigger's new row, or else from its old one.
+   */
   @Nullable Object[] toRow(List<?> fields) {
     @Nullable Object[] row =
         Objects.requireNonNull(call.newRow() != null ? call.newRow() : call.oldRow()).clone();

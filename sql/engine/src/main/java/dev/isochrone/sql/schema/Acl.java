@@ -102,12 +102,19 @@ public record Acl(List<Item> items) {
             item.grantable));
   }
 
-  /** Keeps what a chain of grant options leads to from the owner. */
+  /**
+   * Keeps only the privileges that a chain of grant options leads to from the owner. If {@code a}
+   * has granted to {@code b}, and has lost its own grant option, then {@code b} loses that
+   * privilege.
+   */
   public Acl rootedAt(String owner) {
     return rootedAt(owner, EMPTY);
   }
 
-  /** The same for a column, for which the grant options on its table count, too. */
+  /**
+   * Like {@code rootedAt(String)} for a column, for which the grant options on its table count,
+   * too.
+   */
   public Acl rootedAt(String owner, Acl ofTable) {
     SetMultimap<String, Privilege> options = HashMultimap.create();
     ofTable.items.forEach(item -> options.putAll(item.grantee, item.grantable));

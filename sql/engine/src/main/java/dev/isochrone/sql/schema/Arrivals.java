@@ -29,11 +29,16 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Fits definitions from a backup or from a drop into a live schema. Pure.
+ * Fits the definitions that a restore or an undrop brings back into the cluster's present schema.
+ * Pure.
  *
- * <p>An arriving object takes nothing from a live one. If its id is in use, it gets a new one,
- * which only the other arrivals refer to. Indexes, sequences and types also get new names if their
- * names are in use. For example, {@code users} returns beside its renamed original with {@code
+ * <p>The <b>saved</b> schema is that of the backup or the drop, and the <b>live</b> schema is the
+ * present one. The saved objects that come back are the <b>arrivals</b>. An object's <b>live
+ * form</b> is its counterpart in the live schema, which may have changed since.
+ *
+ * <p>An arrival takes nothing from a live object. If its id is in use, it gets a new one, which
+ * only the other arrivals refer to. Indexes, sequences and types also get new names if their names
+ * are in use. For example, {@code users} returns beside its renamed original with {@code
  * users_id_seq_2}.
  */
 public final class Arrivals {
@@ -80,7 +85,10 @@ public final class Arrivals {
         .toList();
   }
 
-  /** Whether an object has the entries of an index whose texts name a type that is gone. */
+  /**
+   * Whether {@code owned} has the entries of an index that can't come back, because its texts name
+   * an object, such as a type, that is gone, or a function that has changed.
+   */
   private boolean lacksType(SqlObject owner, SqlObject owned) {
     Dependencies graph = saved.dependencies();
     return graph.namesIn(owner).stream()
@@ -93,7 +101,11 @@ public final class Arrivals {
                 && index.definition().entries() == owned.id());
   }
 
-  /** Whether an index names a function whose live form differs from the saved one. */
+  /**
+   * Whether an index names a function that has changed, so that its saved entries may be wrong. The
+   * key of that name ends with a hash of the function's sources. So the function has changed if the
+   * table has stored another hash, or if its live form differs from the saved one.
+   */
   private boolean computesOtherEntries(SqlObject table, Dependencies.Name name) {
     String withoutHash = name.key().replaceFirst("#-?[0-9]+$", "#");
     if (!withoutHash.equals(name.key())
@@ -112,7 +124,10 @@ public final class Arrivals {
             .isPresent();
   }
 
-  /** An earlier form of a table lacks the columns of later sequences. */
+  /**
+   * False for a sequence whose column the saved table lacks. That happens if the table is from an
+   * earlier time than the sequence.
+   */
   private static boolean hasColumn(SqlObject owner, SqlObject owned) {
     return !(owned.definition().body() instanceof SequenceDefinition sequence)
         || (owner.definition().body() instanceof TableDefinition table
@@ -139,7 +154,11 @@ public final class Arrivals {
         : liveFormOf(object).isPresent();
   }
 
-  /** A live type may lack labels, or have further checks. */
+  /**
+   * The live object that can stand in for a saved one. Collations and extensions are found by name,
+   * and other objects by id, or a function also by its signature. A live type does not count if it
+   * could refuse saved values, because it lacks labels or has further checks.
+   */
   private Optional<SqlObject> liveFormOf(SqlObject object) {
     if (object.definition().body() instanceof AddOn addOn) {
       Optional<SqlObject> namesake =
@@ -196,7 +215,10 @@ public final class Arrivals {
     return new Fitting(objects, begun).result();
   }
 
-  /** The names that have meant other roles than now, or roles that are gone. */
+  /**
+   * The names of roles that get none of their saved rights: the role has been dropped since the
+   * save, or the name now means a newer role.
+   */
   private Set<String> findFormerRoles(Collection<SqlObject> arriving) {
     Set<String> names = new TreeSet<>();
     live.roles().stream()
@@ -219,10 +241,15 @@ public final class Arrivals {
     return (RoleDefinition) role.definition().body();
   }
 
+  /**
+   * One call of {@code fit}. It chooses all names and ids, then rewrites each definition with them,
+   * and at last resolves the names in a schema that has both the live objects and the arrivals.
+   */
   private final class Fitting {
     private final List<SqlObject> objects;
     private final Map<Integer, TableSpec> begun;
     private final Schema begunSchema;
+    /** For the saved id of each arrival, the id that it gets. */
     private final Map<Long, Long> ids = new HashMap<>();
 
     /** The definitions with their new names, by their saved OIDs. */
@@ -267,7 +294,10 @@ public final class Arrivals {
       return new Fitted(tables, List.copyOf(notes));
     }
 
-    /** A definition that a restore has stored fixes the ids of its owner and its parents. */
+    /**
+     * Keeps the ids that an interrupted restore has chosen. A definition that it has stored already
+     * refers to its owner and its parents by id, so these arrivals must get the same ids again.
+     */
     private void keepStoredReferences() {
 
       for (SqlObject object : objects) {
@@ -380,7 +410,10 @@ public final class Arrivals {
       return table.with(table.attributes().withDefinition(saved.encode(definition, this::newId)));
     }
 
-    /** Restrictive policies keep the role, because they only take rights away. */
+    /**
+     * Takes ownership, privileges, permissive policies and memberships from a former role.
+     * Restrictive policies keep the role, because they only take rights away.
+     */
     private ObjectDefinition withoutRole(ObjectDefinition before, String role) {
       Protection protection = before.protection();
       if (protection.owner().equals(role)) {
@@ -408,6 +441,10 @@ public final class Arrivals {
       return next;
     }
 
+    /**
+     * Removes the defaults, checks, indexes and triggers whose texts name an object that is gone or
+     * has changed. In the remaining texts, it replaces the names of renamed objects.
+     */
     private TableDefinition fitTexts(SqlObject object, TableDefinition body) {
       Dependencies graph = saved.dependencies();
       TableDefinition next = body;
@@ -432,7 +469,8 @@ public final class Arrivals {
           }
           case CHECK, INDEX -> {
             Part part = body.part(name.number()).orElseThrow();
-            // Without a restrictive policy, the others would show more rows.
+            // A policy stays, but accepts no row. Without a restrictive policy, the others would
+            // show more rows.
             next =
                 part instanceof Part.Policy policy
                     ? next.with(policy.closed())
@@ -466,6 +504,10 @@ public final class Arrivals {
           .or(() -> liveFormOf(object).map(SqlObject::name));
     }
 
+    /**
+     * Gives the indexes free names, and removes the triggers and foreign keys that lack their
+     * targets.
+     */
     private TableDefinition fitParts(SqlObject object, TableDefinition body) {
       TableDefinition next = body;
       for (Part part : object.isCopy() ? List.<Part>of() : body.parts()) {
@@ -520,7 +562,11 @@ public final class Arrivals {
       return body.without(table.partitionOf());
     }
 
-    /** Under a second key on the {@code home_of} column, rows can be with that key's parents. */
+    /**
+     * Whether the saved rows are certainly in the homes of this key's parents. If the {@code
+     * home_of} column has a second key whose parent does not arrive, the rows can be with that
+     * key's parents instead.
+     */
     private boolean keepsHomes(TableDefinition body, Part.ForeignKey key) {
       return body.locality()
               .filter(own -> key.columns().equals(List.of(own.parentColumn())))
@@ -535,6 +581,7 @@ public final class Arrivals {
           "%s lacks %s, because its target is gone or has changed".formatted(table.name(), what));
     }
 
+    /** A schema with the live tables and these arrivals, which get provisional table ids. */
     private Schema besideLive(List<TableSpec> tables) {
       List<TableSpec> all = new ArrayList<>(live.stored().all());
       int lastId = all.stream().mapToInt(TableSpec::id).max().orElse(0);
@@ -544,6 +591,7 @@ public final class Arrivals {
       return Schema.of(new StoredTables(0, all));
     }
 
+    /** Stores the ids of the names in an arrival's texts, and its links to other tables. */
     private TableSpec link(SqlObject object, TableSpec table, Schema after) {
       if (!table.attributes().hasDefinition()) {
         return table;
@@ -584,6 +632,7 @@ public final class Arrivals {
     return List.of(all.databaseOf(table.name()).name(), schema, name);
   }
 
+  /** Whether a name means no object of a user: none has the name, and no id is stored for it. */
   private static boolean isBuiltIn(SqlObject object, Dependencies.Name name) {
     return name.holder().isEmpty() && !object.definition().namedIds().containsKey(name.key());
   }
@@ -599,6 +648,7 @@ public final class Arrivals {
     return ids;
   }
 
+  /** Whether an object may be renamed if its name is in use. Tables and views may not. */
   private static boolean canGiveWay(SqlObject object) {
     ObjectDefinition.Body body = object.definition().body();
     return !(body instanceof TableDefinition || body instanceof ObjectDefinition.Query);

@@ -38,7 +38,12 @@ public final class ColumnReader {
    * @param missing see {@link SqlColumn#missing}
    */
   public record Source(Type type, Form form, int keyPart, String field, Value missing) {
-    /** The value is that of its field, if it has one, or of the whole document. */
+    /**
+     * Decodes the column's value.
+     *
+     * @param stored the value of its field, or the whole document for the form {@code DOCUMENT};
+     * null if the row lacks the field
+     */
     @Nullable Object decode(@Nullable Key key, @Nullable Value stored) {
       Value value = stored == null ? missing : stored;
       return switch (form) {
@@ -91,7 +96,7 @@ public final class ColumnReader {
     return values;
   }
 
-  /** The same for one column, given its {@link #offset}. */
+  /** The value of one column, given its {@link #offset}. */
   public @Nullable Object read(RowBytes row, int column, int offset) throws FormatException {
     Source source = sources.get(column);
     return switch (source.form()) {
@@ -117,7 +122,10 @@ public final class ColumnReader {
     };
   }
 
-  /** The row may be written next, which must delete the chunks of dropped columns too. */
+  /**
+   * The key of a row. It throws for a row with any large value, even in a column that is not read:
+   * the row may be written next, and that write must delete the chunks of dropped columns too.
+   */
   private static Key rowKey(RowBytes row) throws FormatException {
     if (!Chunks.references(DocumentCodec.fromVerifiedRecord(row.document())).isEmpty()) {
       throw new LargeValueException();

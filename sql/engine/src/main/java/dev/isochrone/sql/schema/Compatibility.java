@@ -13,7 +13,10 @@ import java.util.Optional;
 public final class Compatibility {
   private Compatibility() {}
 
-  /** Whether at most comments and privileges differ, which each statement checks anew. */
+  /**
+   * Whether transactions that have written the table can ignore a change. At most comments and
+   * privileges may differ, and each statement checks the privileges anew.
+   */
   public static boolean keepsWrites(TableSpec before, TableSpec after) {
     return before.isDefinedLike(after)
         || (before.isDefinedLike(
@@ -35,7 +38,10 @@ public final class Compatibility {
                     Map.of())));
   }
 
-  /** Whether all rows stay where and what they are, and all indexes and foreign keys stay. */
+  /**
+   * Whether transactions that have only read or locked rows can ignore a change. All rows must stay
+   * where and what they are, and all indexes and foreign keys must stay.
+   */
   public static boolean keepsReads(TableSpec before, TableSpec after) {
     if (keepsWrites(before, after)) {
       return true;
@@ -59,7 +65,10 @@ public final class Compatibility {
         || (canArrive(part, table) && next.contains(part.with(part.name(), /* isValid= */ true)));
   }
 
-  /** In a table with a locality, the foreign keys decide in which homes a read looks. */
+  /**
+   * Whether a part can be added or validated without concerning readers. In a table with a
+   * locality, a foreign key can't, because foreign keys decide in which homes a read looks.
+   */
   private static boolean canArrive(Part part, TableDefinition table) {
     return part instanceof Part.Indexed
         || part instanceof Part.Check

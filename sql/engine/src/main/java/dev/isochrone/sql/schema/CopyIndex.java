@@ -17,9 +17,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the rows of a multi-master table their <b>positions</b> in an index: their encoded values.
- * Replicas can't refuse a row of another region, so long values are cut, and a row whose values
- * can't be computed has a position that every lookup reads. Immutable.
+ * An index of a multi-master table. It has no hidden table: each replica derives the entries from
+ * its own rows. This class gives each row its <b>position</b> in the index, which is the encoded
+ * values of the index's keys.
+ *
+ * <p>Replicas can't refuse a row of another region. So long values are cut, and a row whose values
+ * can't be computed has a special position that every lookup reads. Immutable.
  */
 public final class CopyIndex {
   private static final int POSITION_BYTES_MAX = 256;
@@ -70,7 +73,7 @@ public final class CopyIndex {
     }
   }
 
-  /** The same for an encoded key tuple and document. */
+  /** The position of a stored row, given its encoded key tuple and its document. */
   public Optional<Bytes> position(Bytes tuple, Bytes document) throws FormatException {
     try {
       @Nullable Object[] values = reader.read(new RowBytes(tuple, document));

@@ -54,7 +54,8 @@ public final class Counterparts {
   }
 
   /**
-   * Has positions in place of the numbers of columns. Empty for a part that partitions don't share.
+   * What a part says, in a form that is equal for counterparts. It has the positions of columns in
+   * place of their numbers. Empty for a part that partitions don't share.
    */
   private static List<Object> meaningOf(Table table, Part part) {
     return switch (part) {

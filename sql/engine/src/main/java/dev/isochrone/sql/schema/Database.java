@@ -53,7 +53,10 @@ public record Database(
     return "region".equals(state.settings().get(SURVIVE));
   }
 
-  /** A note for a table that returns from a time before the database had its setting. */
+  /**
+   * A note for the user if a restored table survives less than its database demands. Such a table
+   * is from a time before the database had its setting.
+   */
   public Optional<String> noteWeaker(SqlObject table) {
     return survivesRegion()
             && table.definition().body() instanceof TableDefinition

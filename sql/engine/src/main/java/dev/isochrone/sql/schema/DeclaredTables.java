@@ -49,7 +49,10 @@ final class DeclaredTables {
     return table.withKnownFields(spec.columns().size());
   }
 
-  /** Keeps the columns readable whose types are gone, and which were therefore decoded as text. */
+  /**
+   * Gives each text column the type of its stored field. A column whose user-defined type is gone
+   * was decoded as text, and stays readable this way.
+   */
   static ObjectDefinition withStoredTypes(ObjectDefinition definition, TableSpec spec) {
     Map<String, Type> stored = new HashMap<>();
     spec.key()

@@ -33,7 +33,13 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 
 /**
- * Encodes definitions.
+ * Converts an {@link ObjectDefinition} to the bytes that the directory stores with its table, and
+ * back.
+ *
+ * <p>The bytes have a header (format, kind, id, names and comments), and then the body of that
+ * kind. Each later format appends a section: 2 the ids of names and the severed parts, 3 the
+ * dropped columns, and 4 a locality, a sequence's homes or an index's time of filling. Privileges
+ * and a collation follow if there are any.
  *
  * <p>Formats above 1 need format level 4. Clients read a table's definition up to its number of
  * known fields ({@code SqlColumns}), so later formats must keep these bytes.
@@ -56,6 +62,7 @@ final class DefinitionCodec {
   /** In place of the OID of a type: a collation and the type follow. */
   private static final int COLLATED = -2;
 
+  // The kinds of objects.
   private static final int COLLATION = 50;
   private static final int EXTENSION = 51;
   private static final int TABLE = 1;
@@ -70,6 +77,7 @@ final class DefinitionCodec {
   private static final int ROLE = 40;
   private static final int FUNCTION = 20;
 
+  // The kinds of parts. DEFERRABLE, METHOD and EQUAL_NULLS are optional marks before the kind.
   private static final int INDEX = 1;
   private static final int CHECK = 2;
   private static final int POLICY = 30;
@@ -129,7 +137,10 @@ final class DefinitionCodec {
     return bytes.length() < 2 + Long.BYTES ? 0 : ByteBuffer.wrap(bytes.shared()).getLong(2);
   }
 
-  /** A table's definition, with text in the place of enums; empty if it can't be read. */
+  /**
+   * Decodes a table's definition without a schema, so it has text in the place of user-defined
+   * types. Empty if it can't be read.
+   */
   static Optional<ObjectDefinition> peek(TableSpec table) {
     try {
       return Optional.of(decode(table.attributes().definition(), id -> Types.TEXT));
@@ -237,7 +248,7 @@ final class DefinitionCodec {
   }
 
   private record Writer(ByteWriter out, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
-    /** Returns the kind. */
+    /** Writes the body of a definition, and returns the number of its kind. */
     int body(ObjectDefinition.Body body) {
       return switch (body) {
         case TableDefinition table -> {

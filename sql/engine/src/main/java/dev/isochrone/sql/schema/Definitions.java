@@ -27,10 +27,14 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * The decoded definitions of stored tables, with indexes. Its successor decodes only the tables
- * that have changed, and those that get an OID or a type from them. Immutable.
+ * The decoded definitions of all stored tables, with maps that find them by OID, id, name and use.
+ * Immutable.
  *
- * <p>All lists have schemas first, then enum types, then the other objects, each by their age.
+ * <p>After DDL, {@code with} returns the next instance. It decodes only the tables that have
+ * changed, and those that get an OID or a type from them.
+ *
+ * <p>The objects are ordered by their <b>rank</b>: schemas first, then types, then the other
+ * objects, each by their age. All lists have this order.
  */
 record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   static final Definitions NONE =
@@ -78,6 +82,10 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     return new Grouping<>(Decoded::rank, decoded -> keys.apply(decoded.object()));
   }
 
+  /**
+   * Packs the pass in which a table is decoded, its first id and its present id into one sortable
+   * number.
+   */
   static long rankOf(TableSpec spec) {
     return ((passOf(spec) - 1L) << 62) + ((long) spec.firstId() << 31) + spec.id();
   }
@@ -112,7 +120,8 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     delta.added().forEach(spec -> due.put(rankOf(spec), spec));
 
     Set<Integer> oids = new HashSet<>();
-    // A restored table that has subjects shares the first id of its original.
+    // An OID follows from a table's first id. A restored table that has subjects shares the first
+    // id of its original, so the later of the two uses its present id instead.
     ToIntFunction<TableSpec> freeOid =
         spec -> oids.add(firstOid(spec)) ? firstOid(spec) : SqlObject.oidOf(spec.id());
     for (int pass = 0; pass < DefinitionCodec.PASSES; pass++) {
@@ -127,8 +136,8 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   }
 
   /**
-   * Decodes again what was decoded before one of its types. Each round completes a level of
-   * nesting.
+   * Decodes again the objects that were decoded before one of their types had its final form. Each
+   * round completes one level of nested types.
    */
   private Definitions withFinalTypes(Set<Long> ranks) {
     Definitions all = this;
@@ -163,7 +172,10 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
     return withId(id).flatMap(this::typeOf);
   }
 
-  /** The present tables whose objects may not stay as they are, by ascending rank. */
+  /**
+   * The present tables that a change forces to be decoded again, by ascending rank. They share the
+   * first OID of a changed table or use its type, directly or not.
+   */
   private Map<Long, TableSpec> findAffected(Delta<TableSpec> delta) {
     Map<Long, TableSpec> affected = new TreeMap<>();
     Queue<TableSpec> causes = new ArrayDeque<>(delta.both().toList());
@@ -227,7 +239,10 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
         : read;
   }
 
-  /** Finds the namespaces of these objects, and renames the members of those with a new name. */
+  /**
+   * Computes the SQL names of all namespaces again, each from its first object. Where a name has
+   * changed, the objects in that namespace get the new one.
+   */
   private Definitions withNewNamespaces() {
     List<SqlObject> founders =
         BY_NAMESPACE.firsts(byRank.values()).stream()

@@ -39,8 +39,9 @@ public final class Dependencies {
   private final Definitions definitions;
 
   /**
-   * A name in a text.
+   * A name in one of a definition's texts, such as the sequence in {@code nextval('ids')}.
    *
+   * @param number that of the column or part that has the text; otherwise 0
    * @param key distinguishes it from the other names of its definition
    * @param holder the object that has the name now
    */
@@ -64,7 +65,10 @@ public final class Dependencies {
         .toList();
   }
 
-  /** Includes owners, because the query of a materialized view is in its hidden table. */
+  /**
+   * At least the objects that depend on a target. The owner of each candidate is included, because
+   * the query of a materialized view is in its hidden table.
+   */
   private Stream<SqlObject> possibleUsers(SqlObject target) {
     TableName stored = target.spec().name();
     if (target.definition().body() instanceof ObjectDefinition.Namespace) {
@@ -226,6 +230,10 @@ public final class Dependencies {
     return path.stream().filter(each -> oidOf(schema, mention, each).isPresent()).findFirst();
   }
 
+  /**
+   * The object that a name means: the one with its stored id, or without such an id the one that
+   * has the name now.
+   */
   Optional<SqlObject> meaningOf(SqlObject object, Name name) {
     Long id = object.definition().namedIds().get(name.key());
     return id == null ? name.holder() : schema.object(id);
@@ -288,7 +296,9 @@ public final class Dependencies {
   }
 
   /**
-   * A call counts for all overloads of its name. Only a view knows its functions exactly, as uses.
+   * The names for one call of a function. A call counts for all overloads of its name. If none
+   * exists any more, the names with stored ids are returned, without objects. A view lists its
+   * users' functions exactly among its uses, so only an extension counts for it here.
    */
   private Stream<Name> functionNames(
       SqlObject user, Kind kind, int number, Mention call, List<String> path) {

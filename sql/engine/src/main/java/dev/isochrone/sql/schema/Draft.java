@@ -31,9 +31,12 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Collects changes of definitions, which {@link #apply} then stores at once. */
+/**
+ * Collects changes of definitions in memory, and shows the schema as it would be with them. {@link
+ * #apply} then stores all changes at once.
+ */
 public final class Draft {
-  /** Any change of any table makes an attempt fail. */
+  /** How often {@link #apply} tries. A concurrent change of any table makes an attempt fail. */
   private static final int ATTEMPTS_MAX = 50;
 
   private static final Grouping<TableName, TableSpec> BY_NAME =
@@ -157,8 +160,8 @@ public final class Draft {
   }
 
   /**
-   * Adds the tables that {@link Arrivals} has fitted. Those that don't keep their rows become new
-   * tables, with ids above that of the last kept one.
+   * Adds the tables that {@link Arrivals} has fitted. A table that keeps its stored rows keeps its
+   * id. The others become new tables, with ids above {@code lastKeptId}.
    */
   public void bringBack(
       Collection<TableSpec> tables, Predicate<TableSpec> keepsRows, int lastKeptId) {
@@ -245,6 +248,10 @@ public final class Draft {
         affected().stream().filter(spec -> !specs.containsKey(spec.id())).toList());
   }
 
+  /**
+   * Adds a table's links to other tables, and the ids of the names in its texts if the cluster can
+   * store those.
+   */
   private TableSpec withReferences(TableSpec spec, boolean storesIds) {
     if (!spec.attributes().hasDefinition()) {
       return spec;

@@ -36,16 +36,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of an index, which are the rows of its hidden table.
+ * Encodes the entries of an index, which are the rows of its hidden table.
  *
  * <pre>
  * key       the columns of the home rule, if any | bucket | values | row
  * document  {unique_row}, if row is empty; {covered}, if the index has included columns
  * </pre>
  *
- * <p>The key ends with the key of the indexed row, unless the values must be unique. The bucket is
- * a hash of the first value outside the home rule. So equal values are in one partition, and a
- * range needs {@value #BUCKETS} scans. If that value is null, the row's key decides the bucket.
+ * <p>The <b>home rule</b> of a table says which columns choose a row's home. The key ends with the
+ * key of the indexed row, unless the values must be unique. Then equal values get the same key, and
+ * the document names the row.
+ *
+ * <p>The bucket is a hash of the first value outside the home rule. So equal values are in one
+ * partition, and a range needs {@value #BUCKETS} scans. If that value is null, the row's key
+ * decides the bucket.
  *
  * <p>With a {@link Locality}, each key begins with a home instead. The instance methods leave that
  * to their callers.
@@ -58,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntryCodec {
   public static final int BUCKETS = 16;
   public static final String DOMAIN_COLUMN = "sql_domain";
+  /** The last three components of each key: bucket, values and row. */
   private static final int OWN_KEY_COLUMNS = 3;
   private static final int REPAIR_MARK_BUCKET = -1;
   public static final String ROW_FIELD = "sql_unique_row";
@@ -71,12 +76,14 @@ public final class EntryCodec {
 
   /** The kinds of entries. Each has buckets of its own. */
   enum Space {
+    /** The entries of a table without a locality. */
     PLAIN(0),
     /**
-     * Under the home of their row. They end with the rest of its key, which orders all homes alike.
+     * Entries under the home of their row. They end with the row's key without its home, so that
+     * the entries of all homes sort alike.
      */
     BY_HOME(BUCKETS),
-    /** Under the arbiter of their values. */
+    /** Claims, which are under the arbiter of their values. */
     CLAIMS(2 * BUCKETS);
 
     private final int firstBucket;
@@ -96,7 +103,9 @@ public final class EntryCodec {
   /** The positions in the index of the columns of the home rule. */
   private final List<Integer> homes;
 
+  /** The position in the index of the key whose value chooses the bucket. */
   private final int hashed;
+  /** The residency domain with which all keys begin, if the index has one home in each domain. */
   private final Optional<KeyPart> domain;
 
   /** {@code fields} has the stored field of each key, which is empty for an expression. */
@@ -171,7 +180,11 @@ public final class EntryCodec {
     return spec.partitionKeyColumns();
   }
 
-  /** The entry of a row with these values of the keys, and of the covered columns. */
+  /**
+   * The entry of a row with these values of the keys, and of the covered columns. Empty if a null
+   * needs no entry: as a claim, because it equals nothing, or as the first value in the first
+   * format.
+   */
   Optional<StoreTransaction.Row> entry(
       List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
     boolean hasDistinctNull = !areNullsEqual && Iterables.any(values, Objects::isNull);
@@ -226,8 +239,9 @@ public final class EntryCodec {
   }
 
   /**
-   * The entry that stands in for a unique one while another row has that. It ends with its row's
-   * key, so a range finds both. No transaction commits it.
+   * The entry that a row has in a deferrable unique index while another row still has the unique
+   * entry of its values. It ends with its row's key, so a range finds both entries. No transaction
+   * commits it.
    */
   public static StoreTransaction.Row provisional(StoreTransaction.Row entry) {
     List<KeyPart> parts = new ArrayList<>(entry.key().parts());

@@ -15,7 +15,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The first component of the stored keys of a table with a {@link Locality}. */
+/**
+ * Adds, reads and replaces the home in stored keys. A table with a {@link Locality} stores each row
+ * under the name of a home, as the first component of its key: the row 7 in eu-west has the key
+ * {@code ("eu-west", 7)}.
+ *
+ * <p>A global table stores each row under every home. This class calls these rows <b>replicas</b>;
+ * they are unrelated to the replicas of a partition.
+ */
 public final class HomeKeys {
   private HomeKeys() {}
 
@@ -28,7 +35,8 @@ public final class HomeKeys {
   }
 
   /**
-   * The one of these homes that belongs to a region. After a restore, it can have a former name.
+   * Finds the home that belongs to a region. That is the home with the region's name, unless the
+   * table maps homes to other regions, as it can after a restore.
    */
   public static Optional<String> ofRegion(TableSpec table, List<String> homes, String region) {
     Map<String, Region> mapped =
@@ -85,13 +93,16 @@ public final class HomeKeys {
     return copy;
   }
 
-  /** Reads the rows with keys of another moment, which may be under other homes. */
+  /**
+   * Reads rows by keys from another moment, when the rows may have moved since. It tries each key
+   * as it is, and then under the table's other homes.
+   */
   public static <T> List<Optional<T>> findInAnyHome(
       Table table, List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
     return findInHomes(table.homes(), keys, get);
   }
 
-  /** The same for rows that can have moved only to these homes. */
+  /** Like {@code findInAnyHome}, for rows that can have moved only to these homes. */
   public static <T> List<Optional<T>> findInHomes(
       List<String> homes, List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
     if (homes.isEmpty()) {

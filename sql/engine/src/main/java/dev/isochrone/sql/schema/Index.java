@@ -24,8 +24,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index: the stored key of a table, a hidden table of entries, or a {@link CopyIndex}. Equal
- * only to itself.
+ * An index of a table, as readers and writers use it. Equal only to itself. It is stored in one of
+ * three ways:
+ * <ul>
+ * <li>It is the <b>stored key</b> of the table, and needs nothing else ({@code isKey}).
+ * <li>It has a hidden table of <b>entries</b>, which writers maintain ({@link #hasEntries}).
+ * <li>In a multi-master table, each replica derives it from its own rows ({@link CopyIndex}).
+ * </ul>
+ *
+ * <p>With a locality, entries keep a value unique only within one home. So a unique index can have
+ * a second {@code Index} object for its {@code claims}, which are in the same hidden table.
  */
 public final class Index implements Relation {
   /** All kinds but {@code PLAIN} are unique. */
@@ -72,7 +80,8 @@ public final class Index implements Relation {
   private final Optional<EntryCodec> entries;
 
   /**
-   * The index that readers use. If its columns are those of the stored key, it stores only claims.
+   * Creates the index that readers use, with its claims if it needs any. If its columns are those
+   * of the stored key without the home, readers use that key, and the hidden table has only claims.
    */
   static Index of(
       Table table,
@@ -145,6 +154,11 @@ public final class Index implements Relation {
                     hasLeadingNulls()));
   }
 
+  /**
+   * Describes one key as it is stored. The stored key and the first format ignore {@code DESC} and
+   * the order of nulls. The stored key and the classes for patterns sort text bytewise, if its
+   * collation is deterministic.
+   */
   private KeyPart key(int key) {
     int at = columns.get(key);
     int order = (!isKey && definition.storedShape().isPresent()) ? definition.orders().get(key) : 0;
@@ -325,7 +339,10 @@ public final class Index implements Relation {
     return entry(row, () -> {});
   }
 
-  /** The same for a new row, whose expressions may take any time. */
+  /**
+   * Like {@code entry(Object[])}, but it can be cancelled, because the expressions may take any
+   * time for a new row.
+   */
   public Optional<StoreTransaction.Row> entry(@Nullable Object[] written, Runnable checkCancelled) {
     @Nullable Object[] row = table.codec().asStored(written, inputs);
     if (!accepts(row, checkCancelled)) {

@@ -30,8 +30,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the values of one key of an inverted index into <b>tokens</b>, and tells which tokens an
- * operator needs. Different parts can share a token. Indexes store the tokens, so their hashes must
- * never change.
+ * operator needs. A token stands for a part of a value: an element of an array, a leaf of JSON, a
+ * lexeme or a trigram. For example, {@code tags @> '{a,b}'} needs the tokens of both {@code a} and
+ * {@code b}.
+ *
+ * <p>Each token begins with the number of its key. Different parts can share a token, because parts
+ * are hashed or cut. Indexes store the tokens, so their hashes must never change.
  *
  * @param key its position in the index
  */
@@ -104,6 +108,7 @@ public record IndexTokens(Index index, int key) {
           TokenQuery.allOf(
               value instanceof Json json ? leaves(json, 0) : elements((SqlArray) value));
       case "&&" -> TokenQuery.anyOf(elements((SqlArray) value));
+      // An empty array is contained in every array, so it has a token of its own.
       case "<@" ->
           TokenQuery.anyOf(Stream.concat(elements((SqlArray) value), Stream.of(emptyArray())));
       case "?" -> TokenQuery.anyOf(Stream.of(name(value)));
@@ -129,6 +134,7 @@ public record IndexTokens(Index index, int key) {
       TokenQuery right = query(pair.right());
       return pair.operator() == TsQuery.Operator.OR ? left.or(right) : left.and(right);
     }
+    // An empty query matches no row, and a negation narrows nothing.
     return query.isEmpty() ? TokenQuery.NONE : TokenQuery.ALL;
   }
 

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the values of an index's keys as bytes that sort in the order of the index. */
+/**
+ * Encodes the values of an index's keys as bytes that sort in the order of the index. Each value
+ * begins with a mark, which puts nulls first or last. The bytes of a descending key are inverted.
+ */
 record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   // Each value begins with one of the first three marks.
   private static final int NULL_FIRST = 0;
@@ -25,7 +28,10 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   private static final int NULL_LAST = 2;
   private static final int ABOVE_ALL = 3;
 
-  /** Other types have equal values that differ, such as the numbers 1.0 and 1.00. */
+  /**
+   * The types whose values a key gives back exactly. Other types have equal values that differ,
+   * such as the numbers 1.0 and 1.00.
+   */
   private static final List<Type> EXACT =
       List.of(
           Types.INT2,
@@ -54,7 +60,11 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
     return Range.closedOpen(from, Comparators.max(from, to));
   }
 
-  /** Appends as many values of a bound as are stored in the direction of the first one. */
+  /**
+   * Appends one end of a range. It uses as many values of the bound as are stored in the direction
+   * of the first one, and a bound that it has shortened becomes inclusive. Without a usable value,
+   * the range only excludes nulls.
+   */
   private void appendBound(ByteWriter out, int first, Optional<Bound> bound, boolean isEnd) {
     List<Object> values = bound.map(Bound::values).orElse(List.of());
     List<Index.KeyPart> rest = keys.get().subList(first, keys.get().size());
@@ -73,6 +83,7 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
       append(out, first + i, bytes(first + i, values.get(i)));
     }
     boolean isInclusive = count < values.size() || bound.orElseThrow().isInclusive();
+    // An inclusive end and an exclusive start both lie after all entries with these values.
     if (isInclusive == isEnd) {
       out.u8(ABOVE_ALL);
     }
@@ -100,7 +111,10 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
     return out;
   }
 
-  /** No encoded value is a prefix of another, so inverting the bytes reverses their order. */
+  /**
+   * Appends one value with its mark. No encoded value is a prefix of another, so inverting the
+   * bytes reverses their order.
+   */
   private void append(ByteWriter out, int position, @Nullable Bytes value) {
     Index.KeyPart key = keys.get().get(position);
     if (value == null) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The schema in which the definition of a dropped table is read.
+ * Builds the schema in which the definition of a dropped table is read. The cluster keeps dropped
+ * tables for a while, and such a table may refer to objects that are live, or are dropped too.
  *
  * <p>Each load replaces the stored table of an object, so the object can be kept in several
  * <b>forms</b>. This schema has one form of each object: the form that was dropped with the table,
@@ -51,13 +52,19 @@ public final class KeptSchema {
     return kept.dropped().orElseThrow().at();
   }
 
-  /** The entries of an index fit only the rows of the same drop. */
+  /**
+   * Adds the tables of one drop, or the live tables, except for the objects that have a form
+   * already. An index comes only together with its table, because its entries fit only the rows of
+   * the same drop.
+   */
   private void add(List<TableSpec> together) {
     List<TableSpec> tables = Lists.transform(together, TableSpec::undropped);
     Set<TableName> added = new HashSet<>();
     for (TableSpec table : tables) {
       long id = DefinitionCodec.idOf(table);
       boolean isNamesake = !names.add(table.name());
+      // A table that knows its sequence only by name must not find a second sequence with that
+      // name.
       boolean isMisleading =
           goesByName && isNamesake && table.attributes().links().kind() == Links.Kind.SEQUENCE;
       if (!isIndex(table) && !isMisleading && ids.add(id == 0 ? table.firstId() : id)) {

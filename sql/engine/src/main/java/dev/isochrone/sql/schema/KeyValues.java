@@ -40,8 +40,9 @@ public final class KeyValues {
   }
 
   /**
-   * Enums are stored by their labels, so that adding a label changes no key. A {@code "char"} is
-   * stored as it is printed.
+   * Whether the components of a type sort like its values. Those of enums don't: they are stored by
+   * their labels, so that adding a label changes no key. Nor do those of containers, or of {@code
+   * "char"}, which is stored as it is printed.
    */
   public static boolean keepsOrder(Type type) {
     return type.category() != 'E' && !type.is(Types.CHAR) && !isContainer(type);
@@ -163,7 +164,10 @@ public final class KeyValues {
     return length <= KeyTuple.BYTES_MAX / 4 || KeyTuple.encode(key).length() <= KeyTuple.BYTES_MAX;
   }
 
-  /** Whether release 0.4.0 lacks the keys of a type that it has. */
+  /**
+   * Whether an index on this type needs the format feature {@code MORE_EXTENSIONS}. Release 0.4.0
+   * has these types, but no keys for them.
+   */
   public static boolean needsMoreExtensions(Type type) {
     return type.contains(each -> each.is(Types.TSVECTOR) || each.isComposite());
   }

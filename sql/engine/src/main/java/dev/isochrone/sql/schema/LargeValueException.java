@@ -1,7 +1,8 @@
 package dev.isochrone.sql.schema;
 
 /**
- * A row was decoded with a reference in place of a value. It must first pass a {@code ChunkReader}.
+ * Thrown when a row is decoded that still has a reference in place of a large value. Such values
+ * are stored in chunks, so the row must first pass a {@code ChunkReader}.
  */
 public final class LargeValueException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -9,16 +9,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The homes of a table whose statements name none. See the {@linkplain dev.isochrone.sql.schema
- * overview}.
+ * Spreads the rows of a table over homes, although its statements name no region. Each row is
+ * stored under the name of a home, which one of its columns has. A row has a home of its own
+ * ({@code locality = 'by-row'}), has that of its parent ({@code home_of}), or is in all homes
+ * ({@code locality = 'global'}). The {@linkplain dev.isochrone.sql.schema overview} has the
+ * invariants.
  *
  * @param isGlobal whether each home has all rows
  * @param column the number of the column that has a row's home
  * @param isHidden whether the catalog and {@code *} leave that column out
  * @param parentColumn the number of the column whose foreign key gives a row its home; 0 for none
  * @param homes ascending
- * @param anchor the home that stands in for all other regions, and arbitrates values that are no
- *     ids
+ * @param anchor the home that regions without a home of their own use. It is also the arbiter of
+ * all unique values that are neither integers nor UUIDs
  * @param trustsUuids whether two homes never get the same UUID, so that it needs no claim
  * @param tiedAt when the foreign key of the parent column became valid again; MIN if it always was
  */
@@ -54,7 +57,12 @@ public record Locality(
     return value instanceof UUID id ? homes.get(Stripes.of(id, homes.size())) : anchor;
   }
 
-  /** Whether rows in two homes could violate an index of the table. */
+  /**
+   * Whether rows in two homes could violate a unique index, so that it needs claims. They can't in
+   * a global table, or with a trusted UUID as the primary key. Nor can they if the index includes
+   * the home column or the parent column, because equal values then share a home. But rows with a
+   * null parent can be anywhere, which matters if nulls are equal.
+   */
   public boolean needsClaims(TableDefinition table, Part.Indexed index) {
     List<Integer> keys = index.shape().plainKeys();
     boolean isTrusted =

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The databases, and the SQL names of the stored namespaces. Immutable. */
+/**
+ * Maps the cluster's stored namespaces to the databases and schemas of SQL. The namespace {@code
+ * shop__sales} is the schema {@code sales} of the database {@code shop}, unless a stored schema
+ * object gives it another name. Immutable.
+ */
 final class Namespaces {
   private static final int PUBLIC_OID = 2200;
 
@@ -20,9 +24,10 @@ final class Namespaces {
   private final Map<String, Namespace> byStored = new HashMap<>();
 
   /**
-   * Names the namespaces.
+   * Gives each namespace its SQL name.
    *
-   * @param founders the first object of each. An earlier one wins a name that two of them want
+   * @param founders the first object of each namespace. If two namespaces want the same name, the
+   * one with the earlier founder gets it
    */
   Namespaces(List<SqlObject> founders, List<SqlObject> databaseObjects) {
     for (Database database : Lists.transform(databaseObjects, Database::of)) {

@@ -20,20 +20,24 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What a stored table means to SQL. {@link DefinitionCodec} has its bytes.
+ * What a stored table means to SQL. Every SQL object, even a view or a function, is a stored table
+ * with such a definition, and the {@code Body} says which kind it is. {@link DefinitionCodec} has
+ * its bytes.
  *
  * @param id a random number by which other definitions refer to this one. Unlike the table's id and
- *     name, it survives loads, restores and renames. It is 0 if no definition is stored
+ * name, it survives loads, restores and renames. It is 0 if no definition is stored
  * @param storedName the name of the table for which the definition was written
  * @param name the SQL name, without its schema
- * @param comments by subject: 0 for the object, a column's number, or the negated number of a part
+ * @param comments by a number that is called their subject here: 0 for the object, a column's
+ * number, or the negated number of a {@link Part}
  * @param namedIds for each name in the texts of the body, the id of the object that it means; see
- *     {@link Dependencies}. Definitions of 0.3.0 have none
+ * {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys and restrictive policies that the drops of other objects have
- *     removed, for an undrop
+ * removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
  * @param collation the default of a database, or that under which a table was made; empty for C.
- *     Its derivation is not {@code DEFAULT} if it has arrived in a database with another default
+ * Its derivation is not {@code DEFAULT} if a restore or an undrop has brought it into a database
+ * with another default
  */
 public record ObjectDefinition(
     long id,
@@ -292,6 +296,10 @@ public record ObjectDefinition(
     return body instanceof Entries entries ? entries.filledAt() : Optional.empty();
   }
 
+  /**
+   * Whether it needs the format of localities: it has a locality, or is a sequence with settings
+   * that only this format stores.
+   */
   boolean needsLocalities() {
     return body instanceof SequenceDefinition sequence
         ? (sequence.setbacks() != 0 || sequence.homes().isPresent() || sequence.cache() != 1)
@@ -323,7 +331,10 @@ public record ObjectDefinition(
     return body instanceof Labels || body instanceof TypeDefinition;
   }
 
-  /** False for a type that may refuse values of another form of itself. */
+  /**
+   * Whether this version of a type accepts all values of another version. An enum must have all the
+   * other's labels, and a domain no further constraints. True for all other objects.
+   */
   public boolean allowsValuesOf(ObjectDefinition other) {
     if (body instanceof Labels own && other.body instanceof Labels theirs) {
       return own.labels().containsAll(theirs.labels());
@@ -334,6 +345,10 @@ public record ObjectDefinition(
         || own.allowsValuesOf(theirs);
   }
 
+  /**
+   * Whether it defines a composite type or a domain, or has a column whose type needs the format
+   * feature {@code SQL_OBJECTS}.
+   */
   public boolean hasNewTypes() {
     return body instanceof TypeDefinition
         || columns().stream()
@@ -385,6 +400,10 @@ public record ObjectDefinition(
         : FormatFeature.REFERENCES_BY_ID.level();
   }
 
+  /**
+   * Whether it needs the format feature {@code MORE_EXTENSIONS}, for an extension, a type or an
+   * index.
+   */
   private boolean hasMoreExtensions() {
     return (body instanceof Extension extension
             && extension.feature() == FormatFeature.MORE_EXTENSIONS)

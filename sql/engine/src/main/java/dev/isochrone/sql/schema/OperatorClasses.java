@@ -62,8 +62,11 @@ public final class OperatorClasses {
   }
 
   /**
-   * Refuses a key that the method does not take.
+   * Checks a key of a GIN, GiST or SP-GiST index, and refuses it as PostgreSQL does if the method
+   * has no such class for its type. Without a class, a plain type gets that of {@code btree_gin} or
+   * {@code btree_gist}.
    *
+   * @param name the class that the statement names, if any
    * @return the extension that has its class, if any
    */
   public static Optional<Extension> checkInverted(
@@ -99,7 +102,10 @@ public final class OperatorClasses {
     return isOfTrigrams ? Optional.of(Extension.PG_TRGM) : Optional.empty();
   }
 
-  /** The default class of a type that PostgreSQL can search with this method, and we can't. */
+  /**
+   * The default class of a type that PostgreSQL can search with this method, and Isochrone can't.
+   * Such a key is accepted, but has no effect on queries.
+   */
   public static Optional<String> withoutEffect(IndexMethod method, Type type) {
     boolean hasClass =
         switch (method) {

@@ -12,8 +12,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * An index or constraint of a table. Writers obey it from the moment it is stored. It is valid once
- * the rows that existed before have been checked and indexed.
+ * Something that a table's definition lists besides its columns: an index, a constraint, a trigger,
+ * a policy, or the table's role in {@code PARTITION BY}.
+ *
+ * <p>Writers obey an index or constraint from the moment it is stored. It is valid once the rows
+ * that existed before have been checked and indexed.
  */
 public sealed interface Part {
   /** From 1. The table's OID plus this number is the OID of the part. */
@@ -385,7 +388,7 @@ public sealed interface Part {
   }
 
   /**
-   * * A foreign key; see also {@link Reference}.
+   * A foreign key; see also {@link Reference}.
    *
    * @param parent the id of the table to which it refers
    * @param parentColumns the numbers of the columns there

@@ -37,6 +37,8 @@ public final class PartitionHash {
 
   private static byte[] bytesOf(Object value) {
     if (value instanceof Long number) {
+      // PostgreSQL folds a bigint into 32 bits, so that equal integers of all sizes have the same
+      // hash.
       int high = (int) (number >> Integer.SIZE);
       return ByteBuffer.allocate(Integer.BYTES)
           .order(ByteOrder.LITTLE_ENDIAN)

@@ -19,7 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partitions of a table by the values of its key. Immutable.
+ * Finds the partitions of a table with {@code PARTITION BY}, by the values of its partitioning
+ * column. Immutable.
+ *
+ * <p>The <b>bound</b> of a partition is a list: its values for {@code LIST}, the lower and upper
+ * end for {@code RANGE}, or modulus and remainder for {@code HASH}. A range includes its lower end
+ * but not its upper end, and null is an open end.
  *
  * <p>All partitions have the columns of the table in the same order, so one row fits each of them.
  */
@@ -60,7 +65,10 @@ public final class PartitionMap {
             : Stream.concat(byValue.values().stream(), fallback.stream()).distinct().toList();
   }
 
-  /** A restore works on one table at a time. */
+  /**
+   * Throws if partitions are missing or have other columns. That can happen because a restore works
+   * on one table at a time.
+   */
   private static void checkComplete(Table parent) {
     if (parent.partitions().size() < parent.partitionBy().partitions().size()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
@@ -155,7 +163,7 @@ public final class PartitionMap {
     return (Long) Objects.requireNonNull(bound.get(at));
   }
 
-  /** Whether a range has values above this one, or this one itself. Null is below all. */
+  /** Whether a partition's range ends above this value. A null value is below all ends. */
   private boolean endsAfter(Table partition, @Nullable Object value) {
     return isBelow(value, partition.bound().get(1));
   }
@@ -185,7 +193,10 @@ public final class PartitionMap {
     return found;
   }
 
-  /** Whether ranges without gaps have all keys between two values. */
+  /**
+   * Whether ranges that follow each other without gaps have all keys between two values, so that
+   * the default partition has none of them.
+   */
   private boolean covers(@Nullable Object lower, @Nullable Object upper, boolean includesUpper) {
     var first = byValue.floorEntry(Optional.ofNullable(lower));
     Table next = (first != null && endsAfter(first.getValue(), lower)) ? first.getValue() : null;
@@ -218,6 +229,7 @@ public final class PartitionMap {
                                   .compare(Optional.ofNullable(own), Optional.ofNullable(value))
                               == 0));
       case RANGE -> isBelow(one.get(0), other.get(1)) && isBelow(other.get(0), one.get(1));
+      // Two hash bounds share a value if their remainders agree modulo the gcd of their moduli.
       case HASH ->
           (number(one, 1) - number(other, 1)) % LongMath.gcd(number(one, 0), number(other, 0)) == 0;
     };

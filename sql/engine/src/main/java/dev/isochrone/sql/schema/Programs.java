@@ -43,7 +43,10 @@ public final class Programs {
         .anyMatch(each -> ifValid(each).map(Program::usesTables).orElse(true));
   }
 
-  /** All that decides what a function computes for an index. Empty for other objects. */
+  /**
+   * All that decides what a function computes for an index: the sources and settings of the
+   * function, and of all that it may call. Empty for other objects.
+   */
   public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
     return UserFunction.of(object).stream()
         .flatMap(function ->
@@ -60,7 +63,10 @@ public final class Programs {
         .collect(Collectors.toSet());
   }
 
-  /** A table stores it, because the function of an index can change while the table is dropped. */
+  /**
+   * A hash of the sources that a function may run. A table stores it for each function of an index,
+   * because the function can change while the table is dropped.
+   */
   static int hashOfSources(Schema schema, SqlObject function) {
     return behavior(schema, function).stream().mapToInt(each -> each.get(0).hashCode()).sum();
   }
@@ -87,7 +93,7 @@ public final class Programs {
           .orElse(path)
           .forEach(each -> callees.addAll(schema.functions(each, name.name())));
     }
-    // Those of its defaults.
+    // Adds the functions that the defaults of its parameters call.
     caller
         .object()
         .definition()
@@ -97,7 +103,10 @@ public final class Programs {
     return callees;
   }
 
-  /** Without {@code check_function_bodies}, only a call finds a syntax error. */
+  /**
+   * The parsed body; empty if it has a syntax error. Without {@code check_function_bodies}, such a
+   * function can be stored, and only a call reports the error.
+   */
   private static Optional<Program> ifValid(UserFunction function) {
     try {
       return Optional.of(of(function));

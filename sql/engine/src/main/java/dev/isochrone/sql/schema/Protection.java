@@ -31,9 +31,15 @@ public record Protection(
   public static final Protection NONE = of(QualifiedName.DATABASE);
 
   public enum Flag {
-    /** Without it the owner is nominal: it has used a grant of the cluster, and gains nothing. */
+    /**
+     * The owner has an owner's rights. Without this flag, the owner is only a name: it has used a
+     * grant of the cluster, and gains nothing from being the owner.
+     */
     OWNED,
-    /** For a materialized view, it means that a source has had row security. */
+    /**
+     * Row security is enabled. For a materialized view, it means that a source has had row
+     * security.
+     */
     ROW_SECURITY,
     /** Policies also apply to the owner. */
     FORCED,

@@ -12,7 +12,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A foreign key with both of its tables. */
+/**
+ * A foreign key with both of its tables.
+ *
+ * <p>A key can also decide where rows live. It <b>gives a home</b> if it leads from the child's
+ * {@code home_of} column to a table with homes by row: a new child is then stored in its parent's
+ * home. It <b>ties</b> the homes if all committed children are certainly there, so that reads may
+ * rely on it.
+ */
 public record Reference(Table child, Part.ForeignKey key, Table parent) {
   /** The foreign key whose parents give new rows their homes. It need not be valid. */
   public static Optional<Reference> homeKey(Schema schema, Table child) {
@@ -55,10 +62,14 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   }
 
   /**
-   * What an erasure of the parent does to a child. The key's comment decides first, because ORMs
-   * declare no actions. NO_ACTION stops the erasure.
+   * What an erasure of the parent does to a child. {@code NO_ACTION} stops the erasure.
    *
-   * @param root the table that the erasure names. A child in that table is another person
+   * <p>The key's comment decides first, because ORMs declare no actions. Next comes its {@code ON
+   * DELETE}. Otherwise a child that must have a parent is erased with it, and an optional key stops
+   * the erasure. But a child in the root table is another person, such as a user whom the erased
+   * user has invited. It is never erased by default, and only loses its reference if it can.
+   *
+   * @param root the table that the erasure names
    */
   public Action onErase(Table root) {
     String comment = child.comment(key).orElse("");
@@ -73,7 +84,8 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     } else if (isMandatory()) {
       return Action.CASCADE;
     }
-    // The root's owner can't comment on the key of another role, which must not stop it either.
+    // A key in another role's table is set to null. The root's owner can't comment on that key, so
+    // it must not stop the erasure.
     return hasOtherOwnerThan(root) ? Action.SET_NULL : Action.NO_ACTION;
   }
 
@@ -126,7 +138,9 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   }
 
   /**
-   * A check sends the values of one table to the homes of the other. Global rows are everywhere.
+   * Whether the residency of both tables allows this key. Checking it sends the values of one table
+   * to the homes of the other, so both need the same domains. A global parent without residency is
+   * fine too, because its rows are everywhere.
    */
   public boolean keepsResidency() {
     Set<DomainName> ofParent = parent.spec().placement().domains();

@@ -141,6 +141,8 @@ public final class RowCodec {
       SqlColumn column = columns.get(i);
       Object value = row[i];
       if (value == null) {
+        // An absent field means the value of rows from before the column was added. If that value
+        // is not null, a null must be stored.
         if (fieldAt[i] >= 0 && column.missing() != Value.Null.NULL) {
           values[fieldAt[i]] = Value.Null.NULL;
         }
@@ -159,8 +161,8 @@ public final class RowCodec {
   }
 
   /**
-   * The row as a read returns it at these positions. JSON that is stored as fields can change its
-   * text.
+   * The row as a later read would return it, at least at these positions. It differs only for JSON
+   * that is stored as fields, which can change its text.
    */
   @Nullable Object[] asStored(@Nullable Object[] row, List<Integer> positions) {
     for (int at : positions) {

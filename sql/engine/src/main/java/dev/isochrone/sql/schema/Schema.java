@@ -24,12 +24,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * All SQL objects at one moment. Immutable; callers cache it while the stored tables are the same.
- * It builds relations on demand from its {@link Definitions}.
+ * All SQL objects of the cluster at one moment: the catalog, and not a schema of {@code CREATE
+ * SCHEMA}, which is a {@code Namespace}. Immutable; callers cache it while the stored tables are
+ * the same. It builds relations on demand from its {@link Definitions}.
  *
- * <p>SQL names are those of one {@link Database}: of the default one, unless {@link #in} has chosen
- * it. Only that call also limits the lists of objects. Ids, OIDs and stored names are unique in the
- * cluster.
+ * <p>SQL names are resolved in one {@link Database}: the default one, unless {@link #in} has chosen
+ * a database. Lists such as {@code tables} have the objects of all databases until {@code in} has
+ * chosen one. Ids, OIDs and stored names are unique in the cluster.
  */
 public final class Schema {
   public static final String PUBLIC = "public";
@@ -55,8 +56,8 @@ public final class Schema {
   private final Map<String, Schema> byPrefix = new ConcurrentHashMap<>();
   private final Map<Integer, Relation> byOid = new ConcurrentHashMap<>();
 
-  // By the OIDs of objects. A table's defaults and checks are bound to one schema, so none is
-  // shared.
+  // These caches go by the OIDs of objects. A table's defaults and checks are bound to one schema,
+  // so schemas share no relations.
   private final Map<Integer, List<Relation>> relations = new ConcurrentHashMap<>();
   private final Map<Integer, List<Reference>> parents = new ConcurrentHashMap<>();
   private final Map<Integer, List<Reference>> children = new ConcurrentHashMap<>();
@@ -99,7 +100,7 @@ public final class Schema {
             prefix -> new Schema(stored, binder, definitions, Optional.of(prefix)));
   }
 
-  /** The same for the database of a stored table. */
+  /** The objects as the database of a stored table sees them. */
   public Schema around(TableName table) {
     return in(databaseOf(table));
   }
@@ -189,7 +190,7 @@ public final class Schema {
         .toList();
   }
 
-  /** Includes the tables that only have a {@link Part} of this name. */
+  /** The objects with this name, and the tables that have a {@link Part} with it. */
   private Stream<SqlObject> named(String schema, String name) {
     return namespace(schema)
         .map(found -> definitions.named(found.stored(), name))
@@ -239,8 +240,9 @@ public final class Schema {
   }
 
   /**
-   * The default database needs no definition, so its own tables speak for it. Empty while it has
-   * neither.
+   * Finds the database's default collation. The default database need not have a stored definition,
+   * so its oldest table that was made under the default tells the collation. Empty while there is
+   * neither a definition nor such a table.
    */
   private Optional<Collation> findCollation() {
     return Streams.concat(
@@ -254,8 +256,9 @@ public final class Schema {
   }
 
   /**
-   * A definition from a backup or a drop keeps its default collation, without changing that of the
-   * database.
+   * Adapts a definition from a backup or a drop. It keeps its own default collation. If that
+   * differs from the database's, it is marked as implicit, so that it can't become the database's
+   * default.
    */
   ObjectDefinition admit(ObjectDefinition arriving) {
     Collation own = arriving.defaultCollation();
@@ -384,7 +387,10 @@ public final class Schema {
     return objectWithOid(oid).filter(this::isListed).stream().flatMap(this::relationsOf);
   }
 
-  /** The same for the name of a relation or constraint, in all schemas. */
+  /**
+   * The relations, in all schemas, that have this name or an index or constraint with it, and their
+   * indexes.
+   */
   public Stream<Relation> relationsAround(String name) {
     return namespaces().stream()
         .flatMap(each -> named(each.name(), name))
@@ -455,7 +461,10 @@ public final class Schema {
         .findFirst();
   }
 
-  /** The same, or its array. A row type has the OID of its relation. */
+  /**
+   * The user-defined type or row type with an OID, or the array of such a type. A row type has the
+   * OID of its relation.
+   */
   public Optional<Type> type(int oid) {
     return objectWithOid(oid)
         .flatMap(definitions::typeOf)

@@ -9,6 +9,10 @@ import java.util.Optional;
 
 /** A sequence. */
 public record Sequence(SqlObject object, SequenceDefinition definition) implements Relation {
+  /**
+   * The number of the counter that a region uses: that of its own home, or else of the anchor. It
+   * is 0 unless the sequence is regional.
+   */
   public int stripeOf(Region region) {
     return definition
         .homes()

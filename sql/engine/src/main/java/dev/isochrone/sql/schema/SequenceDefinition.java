@@ -9,7 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of a sequence. Its rows count how far nodes have reserved its values.
+ * The settings of a sequence. The rows of its stored table are <b>counters</b> of how far nodes
+ * have reserved its values. A node reserves a <b>block</b> of values at a time. A <b>regional</b>
+ * sequence has a counter in each home.
+ *
+ * <p>Each {@code RESTART} or {@code setval} begins a new <b>generation</b>. A <b>setback</b> is an
+ * event that can lose the last writes of a counter, such as a failover or a restore. The counter
+ * then skips ahead by a multiple of its {@code lead}, so that no value repeats.
  *
  * @param restart where the values of this generation begin
  * @param setbacks the mark of the cluster's {@code Setbacks} when this generation began
@@ -32,7 +38,10 @@ public record SequenceDefinition(
   private static final long BLOCK_VALUES_MAX = 1_000;
   private static final long LEAD_VALUES_MAX = 10_000_000;
 
-  /** A block or lead is at most one of so many parts, so that failures don't use a sequence up. */
+  /**
+   * A block or a lead has at most one thousandth of all values, so that failures don't use a
+   * sequence up.
+   */
   private static final int PARTS_MIN = 1_000;
 
   /**
@@ -105,8 +114,9 @@ public record SequenceDefinition(
   }
 
   /**
-   * The steps of a counter between two checks of the standbys; 0 if they must confirm each block.
-   * Stored counters depend on this function, so it can never change.
+   * How many steps a counter may advance between two checks that the standbys have it. It is 0 if
+   * they must confirm each block, as for a short or cycling sequence, which can't afford to skip
+   * values. Stored counters depend on this function, so it can never change.
    */
   public long lead() {
     return (isCycle || partSteps() < BLOCK_VALUES_MAX * stripes())
@@ -118,14 +128,17 @@ public record SequenceDefinition(
     return stepsAfter(increment > 0 ? min : max) / PARTS_MIN;
   }
 
-  /** Whether each home gets values, and needs no other region for them. */
+  /**
+   * Whether each home gets values, and needs no other region for them. A regional sequence needs a
+   * lead for that, and an increment that does not always jump over the stripes of a home.
+   */
   public boolean suitsHomes() {
     int period = Stripes.WIDTH * stripes();
     return homes.isEmpty()
         || (lead() > 0 && IntMath.gcd(Math.floorMod(increment, period), period) <= Stripes.WIDTH);
   }
 
-  /** Whether the same value follows each value in both. */
+  /** Whether this sequence and the other one step from each value to the same next value. */
   public boolean hasStepsOf(SequenceDefinition other) {
     return increment == other.increment
         && min == other.min

@@ -57,6 +57,10 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return definition.body() instanceof AddOn;
   }
 
+  /**
+   * Whether a restore has stored it under another name than its definition was written for. Such a
+   * copy has the id of its original.
+   */
   public boolean isCopy() {
     return !definition.storedName().equals(spec.name());
   }
@@ -66,7 +70,11 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return (schema.equals(Schema.PUBLIC) ? "" : Names.quote(schema) + ".") + Names.quote(name);
   }
 
-  /** How a default or check mentions the object with this name. */
+  /**
+   * How a default or check mentions the object with this name. The name gets its schema if a
+   * built-in object would hide it. Relations and {@code regtype} values are string literals, as in
+   * {@code nextval('ids')}.
+   */
   public static String textOf(Mention.Kind kind, String schema, String name) {
     if (kind == Mention.Kind.COLLATION) {
       boolean isBare =

@@ -70,12 +70,17 @@ public final class StoredNames {
     String prefix = all.database().prefix();
     String wanted = prefix + table(unreserved(name), any -> false);
     String free = unused(wanted, used::contains);
+    // In the default database, a name with two underscores could fall to another database. The
+    // underscores are then collapsed.
     return all.prefixOf(free).equals(prefix)
         ? free
         : unused(CharMatcher.is('_').trimAndCollapseFrom(wanted, '_'), used::contains);
   }
 
-  /** The cluster reserves the namespaces that begin like this. */
+  /**
+   * Changes a name that begins with {@code isochrone_}, because the cluster reserves these
+   * namespaces.
+   */
   private static String unreserved(String name) {
     return name.startsWith("isochrone_") ? "sql_" + name : name;
   }

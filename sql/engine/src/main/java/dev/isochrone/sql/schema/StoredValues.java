@@ -110,7 +110,10 @@ public final class StoredValues {
     }
   }
 
-  /** PostgreSQL counts microseconds from 2000, so its timestamps reach 30 years further. */
+  /**
+   * Whether a finite timestamp is too late to be stored as microseconds since 1970. PostgreSQL
+   * counts from 2000, so its timestamps reach 30 years further.
+   */
   public static boolean isTooLate(Object value) {
     long seconds =
         value instanceof LocalDateTime local
@@ -185,7 +188,10 @@ public final class StoredValues {
     return new Interval((int) parts[0], (int) parts[1], parts[2]);
   }
 
-  /** An array whose type has been purged counts as {@code text[]}, whatever it holds. */
+  /**
+   * Decodes an element of an array. An array whose type has been purged counts as {@code text[]},
+   * whatever it holds, so other values are shown as the text of their JSON.
+   */
   private static @Nullable Object element(Type type, Value value) {
     return type.is(Types.TEXT) && !(value instanceof Value.Text) && value != Value.Null.NULL
         ? JsonValues.toJson(value).format()

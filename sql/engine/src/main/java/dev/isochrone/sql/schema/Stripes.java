@@ -3,8 +3,12 @@ package dev.isochrone.sql.schema;
 import java.util.UUID;
 
 /**
- * Divides ids among homes. Integers go to them in turn, {@value #WIDTH} at a time. Stored claims
- * depend on these functions, so they can never change.
+ * Divides ids among the homes of a table. An id's home is its arbiter, and a regional sequence
+ * gives each region the ids of its own home.
+ *
+ * <p>Integers go to the homes in turn, in <b>stripes</b> of {@value #WIDTH}. With two homes, the
+ * first has 0 to 1023, the second 1024 to 2047, and so on. Stored claims depend on these functions,
+ * so they can never change.
  */
 public final class Stripes {
   public static final int WIDTH = 1_024;

@@ -25,7 +25,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A table. Equal only to itself; each {@link Schema} has its own. */
+/**
+ * A table of SQL, with its columns, indexes, partitions and homes resolved from its stored
+ * definition. Equal only to itself; each {@link Schema} has its own.
+ *
+ * <p>A column has a <b>number</b>, which never changes and is used in definitions. It also has a
+ * <b>position</b>: its index in {@link #columns} and in a row, which shifts when an earlier column
+ * is dropped.
+ */
 public final class Table implements Relation {
   private final SqlObject object;
   private final TableDefinition definition;
@@ -90,6 +97,7 @@ public final class Table implements Relation {
             .map(index -> index.claims().filter(any -> index.isKey()).orElse(index))
             .toList();
     this.indexes = read.stream().filter(Index::isValid).toList();
+    // The stored key of a table whose rows have a hidden key. It has no columns.
     Part.Indexed hidden =
         new Part.Indexed(0, "", List.of(), true, Index.Kind.PRIMARY, List.of(), 0);
     this.primary =
@@ -123,7 +131,10 @@ public final class Table implements Relation {
     return bound.get();
   }
 
-  /** Both tables must say so. A restored copy has the id of its original, and is left out. */
+  /**
+   * Whether another table is a partition of this one. The definitions of both must say so. A
+   * restored copy has the id of its original, and is left out.
+   */
   private boolean hasPartition(Table other) {
     return !object.isCopy()
         && !other.object.isCopy()
@@ -324,8 +335,8 @@ public final class Table implements Relation {
   }
 
   /**
-   * The indexes that writers maintain, including those that are not valid yet. A stored key with
-   * claims appears as those.
+   * The indexes that writers maintain, including those that are not valid yet. If the stored key
+   * has claims, the index of these claims takes its place.
    */
   public List<Index> allIndexes() {
     return allIndexes;
@@ -401,7 +412,10 @@ public final class Table implements Relation {
     return homes.contains(anchor) ? anchor : homes.get(0);
   }
 
-  /** The same for the {@link Locality#arbiter} of a value. */
+  /**
+   * The {@link Locality#arbiter} of a value, or the {@code anchor} if that home is in another
+   * residency domain.
+   */
   public String arbiter(@Nullable Object value) {
     String arbiter = locality().orElseThrow().arbiter(value);
     return homes.contains(arbiter) ? arbiter : anchor();

@@ -5,13 +5,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that has a home of its own, and a primary key of one other column. Such a row can follow
- * its users to their region, together with its descendants.
+ * A tenant: a row that has a home of its own, and a primary key of one column other than the home
+ * column. Such a row can follow its users: the cluster moves it to the region that uses it,
+ * together with its descendants.
  *
  * @param key the stored one: the home and the id
  */
 public record Tenant(Table table, Key key) {
-  /** A row itself, or else the parent that gives it its home, if that follows its users. */
+  /**
+   * The tenant for which a write of this row counts: the row itself, or else the parent that gives
+   * it its home. Empty unless that tenant follows its users.
+   */
   public static Optional<Tenant> ofFollowing(Schema schema, Table table, @Nullable Object[] row) {
     if (table.parentPosition().isEmpty()) {
       return followsUsers(table)
@@ -28,6 +32,7 @@ public record Tenant(Table table, Key key) {
             .map(key -> of(key.parent(), HomeKeys.homeOf(row), id));
   }
 
+  /** Whether the rows of a table are tenants, and the cluster observes from where they are used. */
   public static boolean followsUsers(Table table) {
     return table.spec().placement().followUsers().isObserved()
         && table.isByRow()

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a row must have in an inverted index: a token of each clause. It may admit rows that the
+ * A search in an inverted index. A row must have at least one token of each clause, so {@code (a OR
+ * b) AND c} has the clauses {@code [a, b]} and {@code [c]}. The search may admit rows that the
  * query rejects, so any clause can be left out.
  */
 public record TokenQuery(List<Set<Term>> clauses) {

@@ -53,6 +53,10 @@ public record TypeDefinition(boolean isDomain, TableDefinition shape)
     return Optional.of(Types.composite(object.oid(), object.name(), fields));
   }
 
+  /**
+   * Whether this domain accepts all values of another version of itself: it has no further
+   * constraint.
+   */
   boolean allowsValuesOf(TypeDefinition other) {
     return (!value().isNotNull() || other.value().isNotNull())
         && checks().stream().filter(Part::isValid).allMatch(other.checks()::contains);

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a statement of READ COMMITTED again after a conflict, within its transaction. */
 final class Attempts {
-  /** Each of these repeats follows the commit of another transaction. */
+  /**
+   * Limits all repeats. It is high because each ordinary repeat follows the commit of another
+   * transaction.
+   */
   private static final int REPEATS_MAX = 1_000;
 
-  /** A conflict that the cluster reports may last. */
+  /**
+   * Limits the repeats after refusals. It is low because a conflict that the cluster reports may
+   * last.
+   */
   private static final int REFUSALS_MAX = 20;
 
   private final SessionContext context;
@@ -47,6 +53,8 @@ final class Attempts {
           return attempt.get();
         } catch (SqlException e) {
           refusals += e.refusal().isPresent() ? 1 : 0;
+          // Repeats only a conflict, within the limits, and only if the attempt's locks and writes
+          // can be undone.
           if (!e.isConflict()
               || repeats == REPEATS_MAX
               || refusals > REFUSALS_MAX

@@ -14,12 +14,13 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 
 /**
- * A plan for some texts of one shape. Thread-safe.
+ * A plan that statements of one <b>shape</b> share: their texts differ only in literals, as {@code
+ * WHERE id = 7} and {@code WHERE id = 8} do. Thread-safe.
  *
  * @param prepared only copies of it run
  * @param literals those of the text that was planned
  * @param replaced the numbers of the literals that are its parameters. Other texts must have the
- *     same values in the remaining places
+ * same values in the remaining places
  * @param assumptions see {@link Template#assume}
  */
 record CachedPlan(

@@ -52,12 +52,18 @@ final class CopyIn {
   private long rows;
   private long skipped;
 
-  /** The first batches, until it is known whether they close the table. Then they need no locks. */
+  /**
+   * The first batches, which are held back until it is known whether the {@code COPY} is so large
+   * that it closes the table. In a closed table they need no locks.
+   */
   private @Nullable RowSpool ahead;
 
   private long aheadBytes;
 
-  /** Null at first, so that a short or slow stream gets its errors at once. */
+  /**
+   * Parses lines ahead of their insertion. It is null for the first rows, so that a short or slow
+   * stream gets its errors at once.
+   */
   private @Nullable LinesAhead linesAhead;
 
   CopyIn(Control.CopyIn copy, SessionContext context) {
@@ -141,6 +147,11 @@ final class CopyIn {
             table.name(), rows + skipped + (format.header() == CopyFormat.Header.NONE ? 1 : 2));
   }
 
+  /**
+   * Inserts the batch, or holds it back in {@code ahead}. Holding back can begin only with the
+   * first batch. It ends when the rows exceed the limits of an ordinary transaction, which are then
+   * lifted, or when they have too many bytes.
+   */
   private void onBatchFull() {
     OptionalLong room = context.transaction().table(table.spec()).rowsLeft();
     if (room.isPresent() && ahead == null && rows == batch.size() && !firing.isStepwise()) {

@@ -63,7 +63,10 @@ final class CopyLines {
     return !hasEnded || line.length > 0;
   }
 
-  /** Spreadsheets begin their files with the mark. In the rows of a dump, it is data. */
+  /**
+   * Removes a byte order mark, with which spreadsheets begin their files. It is not called for the
+   * text format without a header, because in the rows of a dump the mark is data.
+   */
   private void dropByteOrderMark() {
     byte[] mark = BYTE_ORDER_MARK.getBytes(UTF_8);
     if (Arrays.equals(mark, Arrays.copyOf(line, mark.length))) {
@@ -137,6 +140,8 @@ final class CopyLines {
       int column = fields.size();
       int start = position;
       byte[] value = isCsv ? csvField() : textField();
+      // A field is null if it is written exactly as the null text, unless force_not_null applies.
+      // With force_null, the null text in quotes is null too.
       boolean isNull =
           Arrays.equals(line, start, position, nullText, 0, nullText.length)
               ? !format.isForced("force_not_null", column)

@@ -19,10 +19,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Does the {@link DomainWork} of a gateway in another residency domain, as its delegate. */
+/**
+ * Does a transaction's work on the rows of this residency domain, for a gateway in another domain.
+ * That gateway must not see these rows. So it sends its edits of the schema and its tasks as a
+ * {@link DomainWork}, and this node repeats them as its <b>delegate</b>. Errors go back without
+ * values of rows.
+ */
 public final class DomainRun {
   private final SessionContext context;
   private @Nullable SqlTransaction transaction;
+  /**
+   * The last task of the kind {@code SESSION}. Its arguments are the user, the start of the
+   * transaction, and the start of the statement.
+   */
   private @Nullable Task session;
 
   private DomainRun(Store store, Engine engine, String database, Runnable checkCancelled) {
@@ -108,7 +117,10 @@ public final class DomainRun {
     }
   }
 
-  /** The engine's messages of the classes 23 and 55 have only names. All others may quote rows. */
+  /**
+   * Rewrites an error so that it may leave the domain. The engine's messages of the SQLSTATE
+   * classes 23 and 55 have only names, and are kept. All other messages may quote rows.
+   */
   private static SqlException withoutValues(SqlException error, Region here) {
     String code = error.state().code();
     String cause =

@@ -14,18 +14,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the first rows of a query early. It can run again only while its client has no row. */
+/**
+ * Computes the first rows of a query before any is sent. After a conflict, a query can run again
+ * only while its client has no row, so conflicts should show up here.
+ */
 final class EarlyRows {
   private static final long BYTES_MAX = Memory.BLOCK_BYTES / 2;
 
   private EarlyRows() {}
 
   /**
-   * Returns the same result. An error in a row waits until the client arrives at that row.
+   * Returns an equal result whose first rows are computed already. An error of the data in a row
+   * waits until the client arrives at that row.
    *
    * @param rowsMax how many rows the client has asked for
    * @param isLocking whether it locks rows. Then it computes all that were asked for, and no more
-   * @param pin see {@link Attempts#pinSnapshot}. Other queries run on, and spill, until it succeeds
+   * @param pin tries to make the rest of the query safe from conflicts; see {@link
+   * Attempts#pinSnapshot}. Until that succeeds, a query without locks computes further rows, and
+   * spills them
    */
   static Result of(
       Result result,

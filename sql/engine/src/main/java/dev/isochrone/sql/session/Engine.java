@@ -85,7 +85,7 @@ public final class Engine {
         Math.max(Runtime.getRuntime().maxMemory() / 6, Memory.BYTES_MAX));
   }
 
-  /** The same with so many bytes for its statements. */
+  /** Creates an engine whose statements share so many bytes of memory. */
   public Engine(
       PhysicalClock clock,
       Ticker ticker,
@@ -118,13 +118,18 @@ public final class Engine {
     return context(store, transaction, StoreLocks.IGNORED, all -> all);
   }
 
-  /** The same in the database of a table. The caller releases the locks. */
+  /**
+   * A context for a transaction that no session runs, in the database of a table. The caller
+   * releases the locks.
+   */
   public Context context(
       Store store, SqlTransaction transaction, StoreLocks locks, TableName table) {
     return context(store, transaction, locks, all -> all.around(table));
   }
 
-  /** The same for a request, whose functions must end by its deadline. */
+  /**
+   * A context in the database of a table, for a request whose functions must end by its deadline.
+   */
   public Context context(
       Store store,
       SqlTransaction transaction,
@@ -138,6 +143,7 @@ public final class Engine {
 
   /** A context in the database of a table, for long work that begins its own transactions. */
   public Context context(Store store, TableName table, Runnable check) {
+    // The context gets a transaction that has ended, because the work begins its own ones.
     SqlTransaction ended = SqlTransaction.beginBounded(store, WriteConcern.HOME, check);
     ended.rollBack();
     return new SessionContext(
@@ -179,7 +185,9 @@ public final class Engine {
     transact(store, store.locks(), table, check, work);
   }
 
-  /** The same with other table locks. */
+  /**
+   * Runs work in a transaction that no session has, and takes its table locks from {@code locks}.
+   */
   public void transact(
       Store store,
       StoreLocks locks,
@@ -260,6 +268,7 @@ public final class Engine {
     return plans;
   }
 
+  /** A time in 4,096ths of a millisecond, which is greater at each call on this node. */
   long nextTimeStep() {
     return timeStep.accumulateAndGet(clock.millis() << 12, (last, now) -> Math.max(last + 1, now));
   }

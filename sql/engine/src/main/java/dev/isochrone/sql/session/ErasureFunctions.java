@@ -45,6 +45,11 @@ final class ErasureFunctions {
         });
   }
 
+  /**
+   * Implements {@code create_subject}. Each argument after the first two names rows: {@code table}
+   * for all of them, or {@code table/value} for those with that value in the first column of the
+   * key.
+   */
   private static String createSubject(FunctionCall call) {
     StoreErasures erasures = erasures(call);
     Context context = (Context) call.environment();
@@ -102,7 +107,11 @@ final class ErasureFunctions {
     return table;
   }
 
-  /** No rollback undoes the work, and it would wait for the locks of the session's transaction. */
+  /**
+   * Checks that the session may run a function for erasure, and returns the store's interface for
+   * them. The call must be a statement of its own: no rollback undoes the work, and the work would
+   * wait for the locks of the session's transaction.
+   */
   private static StoreErasures erasures(FunctionCall call) {
     if (!(call.environment() instanceof SessionContext context) || !context.isAlone()) {
       throw SqlState.ACTIVE_SQL_TRANSACTION

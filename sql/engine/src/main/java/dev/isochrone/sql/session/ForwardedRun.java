@@ -23,9 +23,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs and commits a statement whose session is on another node. If the statement needs its session
- * or another region, or takes long, this hands it back without effect, and the session's node runs
- * it.
+ * Runs and commits a statement that a gateway has forwarded to the statement's only home, to save
+ * round trips between regions. The session stays at the gateway.
+ *
+ * <p>If the statement needs its session or another region, or takes long, this class <b>hands it
+ * back</b>: it rolls back, and answers with empty bytes. The gateway then runs the statement
+ * itself.
  */
 public final class ForwardedRun {
   private static final Duration RUN_MAX = Duration.ofSeconds(1);
@@ -62,7 +65,8 @@ public final class ForwardedRun {
             (notice, isWarning) -> {
               throw needsSession();
             }) {
-          // Other errors may come from running here, and must hand the statement back.
+          // A function's handler may catch only errors of the data. Other errors may come from
+          // running here, and must hand the statement back.
           @Override
           boolean mayCatch(SqlException error) {
             return error.isOfData() && error.refusal().isEmpty();
@@ -85,6 +89,8 @@ public final class ForwardedRun {
 
           @Override
           public Optional<Long> takeDrawnId(Sequence sequence) {
+            // The gateway draws the ids of a sequence with one counter, so that they ascend in a
+            // session.
             if (sequence.definition().stripes() == 1 && !drawnIds().containsKey(sequence.oid())) {
               throw needsSession();
             }
@@ -118,7 +124,9 @@ public final class ForwardedRun {
     try {
       return isCurrent.getAsBoolean() ? run.runAndCommit(isCurrent) : Bytes.EMPTY;
     } catch (SqlException e) {
-      // A position would refer to another text than the client's.
+      // An error is reported if the commit may have had an effect, or if it is an error of the data
+      // that the gateway would get too. Any other error hands the statement back. So does one with
+      // a position, which would refer to another text than the client's.
       boolean isFinal =
           run.isCommitting
               ? !REFUSED_COMMITS.contains(e.state())
