@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** The security settings in a node's configuration file; see {@link SecurityConfig}. */
 public record Security(
     @Nullable OidcPart oidc, @Nullable AuditPart audit, @Nullable EncryptionPart encryption) {
-  /** The settings of this file, with defaults for absent values. */
+  /**
+   * The settings of the file's security section. Absent values get defaults, and so does an absent
+   * section, for which {@code part} is null.
+   */
   static SecurityConfig config(@Nullable Security part, Path file) {
     return part == null
         ? SecurityConfig.DEFAULT

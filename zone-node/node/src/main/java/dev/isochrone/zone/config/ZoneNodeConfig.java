@@ -50,10 +50,13 @@ public record ZoneNodeConfig(
   private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
 
   /**
-   * How often a leader tells replicas and copies that nothing new was written.
+   * How often the leader of an idle partition tells its replicas and the other regions that nothing
+   * new was written.
    *
-   * @param close by a closed timestamp in the log; this determines the lag of idle links
-   * @param idleNotice by a message; this determines the staleness that reads state. Zero: never
+   * @param close the time between two log entries that only advance the closed timestamp; this
+   * determines the lag of idle links
+   * @param idleNotice the time between two idle notices, which are messages outside the log; this
+   * determines the staleness that reads report. Zero disables them
    */
   public record Intervals(Duration close, Duration idleNotice) {
     public static final Intervals DEFAULT =
@@ -123,10 +126,10 @@ public record ZoneNodeConfig(
   }
 
   /**
-   * Refuses a data directory in memory, unless {@link EngineConfig#allowRamDisk} is set. Must
-   * precede its use, and the registration of the node.
+   * Refuses a data directory on a file system in memory, unless {@link EngineConfig#allowRamDisk}
+   * is set. Call this before the directory is used, and before the node registers.
    *
-   * @throws IOException it is in memory
+   * @throws IOException the data directory is in memory
    */
   public void refuseRamDisk() throws IOException {
     if (!engine.allowRamDisk()) {
@@ -153,7 +156,10 @@ public record ZoneNodeConfig(
     return new MemoryBudget(Runtime.getRuntime().maxMemory(), engine.cacheBytes());
   }
 
-  /** The settings of the Raft groups, whose largest entry may be encrypted. */
+  /**
+   * The settings of the Raft groups, with the limit of an entry's size raised by the bytes that
+   * encryption adds.
+   */
   public GroupConfig groupWithRoomForEncryption() {
     return new GroupConfig(
         group.electionTimeoutMin(),

@@ -12,19 +12,21 @@ import dev.isochrone.placement.Layout;
 import java.util.Optional;
 
 /**
- * Continuation token of a conflict listing, valid on every node of the region. Also encodes the ids
- * of conflicts for clients.
+ * The continuation token of a conflict listing, valid on every node of the region. A listing goes
+ * through the partitions in the order of their ids. This class also encodes the ids of conflicts
+ * for clients.
  *
  * @param partition the partition that is listed next
  * @param after the last record returned; empty at the start of the partition
- * @param merges how many partitions had merged when the listing began
+ * @param merges how many partitions had merged, or were merging, when the listing began. A later
+ * merge can move records into a partition that was already listed, so it invalidates the token
  */
 record ConflictPageToken(int partition, Optional<ConflictId> after, int merges) {
   private static final int FORMAT = 1;
 
   /**
-   * Decodes a token; an empty one starts a new listing. Refused with {@code INVALID_REQUEST} if it
-   * belongs to another table, or if records have since moved to a partition that was listed before.
+   * Decodes a token; an empty one starts a new listing. Refused with {@code INVALID_REQUEST} if the
+   * token belongs to another table, or if partitions have merged since the listing began.
    */
   static ConflictPageToken decode(Bytes token, int table, Layout layout) throws RefusedException {
     if (token.isEmpty()) {
@@ -57,6 +59,10 @@ record ConflictPageToken(int partition, Optional<ConflictId> after, int merges) 
     return new ConflictPageToken(partition, Optional.of(last), merges);
   }
 
+  /**
+   * The token for the start of the next partition; empty after the last partition. Skips a
+   * partition that is merging, because it has already given up its slots.
+   */
   Optional<ConflictPageToken> nextPartition(Layout layout) {
     return layout.partitions().stream()
         .filter(next -> next.id() > partition && !next.isMerging())

@@ -38,10 +38,17 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * Replays and drops lost versions of rows whose partitions this node leads. Thread-safe; may block
- * on the disk.
+ * Settles conflict records at an operator's request, for rows whose partitions this node leads. A
+ * record holds a version that has lost. To settle the record is to drop that version, or to replay
+ * it, that is, to write it again; see {@link Settlement}.
  *
- * @param formatLevel what servers may write; 0 if this node has not learned that yet
+ * <p>Usually one command in the partition's log writes the row and marks the record as settled. If
+ * SQL defines the table and its rows have homes, a replay instead runs as a transaction, so that
+ * constraints and indexes hold.
+ *
+ * <p>Thread-safe; may block on the disk.
+ *
+ * @param formatLevel the cluster's format level; 0 if this node has not learned it yet
  */
 public record ConflictSettler(
     LocalNode localNode,
@@ -70,7 +77,12 @@ public record ConflictSettler(
         ConflictId id, HlcTimestamp committedAt, Settlement how);
   }
 
-  /** Answers with the settled record, or without one if this region has none. Idempotent. */
+  /**
+   * Settles a conflict. Answers with the settled record, or without a record if this region has
+   * none with that id. Idempotent.
+   *
+   * @param defined runs the replay if SQL defines the table and its rows have homes
+   */
   public CompletableFuture<Outcome<ConflictResult>> settle(SettleOrder order, Replay defined) {
     try {
       ConflictQuery query = order.conflict();
@@ -107,7 +119,10 @@ public record ConflictSettler(
     }
   }
 
-  /** The lost fields alone would be a row without its other columns. */
+  /**
+   * Refuses to overwrite a deleted row of a SQL table whose policy merges fields. The record has
+   * only the fields that lost, and these alone would make a row without its other columns.
+   */
   private static void checkWhole(LocatedRow row, PartitionReplica leader, Settlement settlement)
       throws RefusedException {
     if (settlement == Settlement.OVERWRITE
@@ -138,12 +153,16 @@ public record ConflictSettler(
     }
   }
 
-  /** The local replica, if it may write the row. */
+  /**
+   * Returns this node's leader of the row's partition. Refuses if the row can't be written here and
+   * now, or if the format level does not allow settlements yet.
+   */
   private PartitionReplica leader(LocatedRow row, RequestHeader header) throws RefusedException {
     Region region = localNode.region().region();
     int partition = row.partition().id();
     int level = formatLevel.getAsInt();
-    // A home that has moved proves a sufficient level.
+    // The node may not know the format level yet. But a home version above 0 shows that homes have
+    // moved, which proves a sufficient level.
     if (!FormatFeature.SETTLED_CONFLICTS.isOn(level) && row.homeVersion() == 0) {
       throw (level == FormatLevel.UNKNOWN ? LEVEL_UNKNOWN : NOT_FINALIZED).asException();
     } else if (!row.home().region().equals(region)) {

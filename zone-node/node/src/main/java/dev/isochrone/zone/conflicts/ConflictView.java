@@ -155,7 +155,11 @@ public final class ConflictView {
     }
   }
 
-  /** Passes over partitions without further records, as long as this node has the next one. */
+  /**
+   * Advances the token past partitions that have no further records of the table, so that the
+   * client gets fewer empty pages. Stops before a partition of which this node has no current
+   * replica.
+   */
   private ConflictPageToken skipEmpty(ConflictPageToken first, int table) throws RefusedException {
     ConflictPageToken from = first;
     while (records(from.partition()).list(table, from.after(), 1).orThrow().isEmpty()) {
@@ -229,8 +233,10 @@ public final class ConflictView {
   }
 
   /**
-   * With residency by home, the caller must name this region's domain. Otherwise it could take one
-   * domain's records for those of the whole table.
+   * Checks the domain that the caller has named, if the table has residency by home. Each domain
+   * then has only the records of its own rows. The caller must name a domain, or it could take one
+   * domain's records for those of the whole table. If this region is outside that domain, the
+   * refusal names a region inside.
    */
   private void requireOwnDomain(TableSpec table, Optional<DomainName> named)
       throws RefusedException {
@@ -278,9 +284,14 @@ public final class ConflictView {
     return replicas.apply(partition).orElseThrow(() -> redirect(partition).asException());
   }
 
-  /** Names the leader. A node without a replica knows no leader, and names a replica. */
+  /**
+   * The refusal for a partition whose records this node can't read. If this node has a replica, the
+   * refusal names the leader. A node without a replica knows no leader, and names a node with a
+   * replica. If there is no other node to name, the caller must retry.
+   */
   private Refusal redirect(int partition) {
     RegionEntry region = localNode.region();
+    // These are the nodes that have a replica of the partition.
     List<NodeId> holders = region.layout().partition(partition).replicas();
     Optional<NodeEntry> next =
         holders.contains(localNode.node())
@@ -298,6 +309,10 @@ public final class ConflictView {
         request.requestId());
   }
 
+  /**
+   * Translates a stored record for clients. The result has a commit time only in a transactional
+   * table.
+   */
   private Conflict toConflict(ConflictRecord record) throws RefusedException {
     RowVersion loser = record.loser();
     try {

@@ -28,12 +28,18 @@ record ReplicaConflicts(PartitionReplica replica, PartitionEntry partition)
     return unlessSplitting(() -> replica.records().conflict(id));
   }
 
-  /** The store has records of a child before their slots merge. */
+  /**
+   * Whether the partition owns the key's slot. During a merge, the store already has records of the
+   * child, before the partition takes the child's slots.
+   */
   private boolean isOwn(StoredKey key) {
     return OwnSlots.check(replica.metadata(), key).isEmpty();
   }
 
-  /** During a split, a partition lacks records of its slots or has those of others. */
+  /**
+   * Reads, but refuses if a split or merge is under way before or after the read. The partition may
+   * then lack records of its own slots, or have records of another partition's slots.
+   */
   private <T> Outcome<T> unlessSplitting(Supplier<Outcome<T>> reading) {
     if (isSplitting()) {
       return Outcome.refused(OwnSlots.SPLITTING);

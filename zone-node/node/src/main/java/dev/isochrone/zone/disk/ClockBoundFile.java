@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Stores the clock bound in a file. Not thread-safe. */
+/**
+ * Stores the bound of the node's clock in a file. The clock issues no reading above this time, so a
+ * restarted node can continue from there. Not thread-safe.
+ */
 public final class ClockBoundFile implements ClockBound.Store {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("clock bound", 1);
 

@@ -88,8 +88,8 @@ public final class DataDirectory {
   }
 
   /**
-   * The id of the node. It differs from the configured one if that belongs to an earlier disk of
-   * the server.
+   * The id of the node. It differs from the configured id if the server's disk was replaced: the
+   * configured id stays with the earlier disk, and the cluster gives the new disk another id.
    */
   public NodeId node() {
     return new NodeId(identity.property(NODE_ID));
@@ -101,7 +101,8 @@ public final class DataDirectory {
   }
 
   /**
-   * Whether no node ever ran with this directory, so that it lacks no votes or rows that it had.
+   * Whether no node has ever run with this directory. If so, the directory can't have lost any
+   * votes or rows.
    */
   public boolean isNew() throws IOException {
     return identity.acceptance() != IdentityFile.Acceptance.ACCEPTED
@@ -130,14 +131,18 @@ public final class DataDirectory {
   }
 
   /**
-   * Whether the directory has logs of a release that noted no acceptance. Such a release also let
-   * refused directories in, so the cluster should be asked.
+   * Whether the directory has logs, but no note that the cluster accepted or refused it. Only an
+   * older release leaves that state. Such a release also let refused directories join, so the
+   * caller should ask the cluster.
    */
   public boolean isOfOlderRelease() throws IOException {
     return identity.acceptance() == IdentityFile.Acceptance.UNKNOWN && hasLogs();
   }
 
-  /** Refuses earlier releases; see {@link IdentityFile#raiseFormatLevel}. */
+  /**
+   * Notes durably that the directory may contain data of this format level, so that a release that
+   * can't read it does not start here; see {@link IdentityFile#raiseFormatLevel}.
+   */
   public void raiseFormatLevel(int level) throws IOException {
     identity.raiseFormatLevel(level);
   }
@@ -147,7 +152,9 @@ public final class DataDirectory {
     return identity.formatLevel();
   }
 
-  /** Notes durably that there are logs, if so. A later start without them fails. */
+  /**
+   * If the directory has Raft logs, notes that durably. A later start without the logs then fails.
+   */
   public void noteLogs() throws IOException {
     if (hasLogs()) {
       identity.noteLogs();
@@ -175,7 +182,10 @@ public final class DataDirectory {
     return identity.instance();
   }
 
-  /** The running machine and the directory's inode there. Unlike the id, it differs in a copy. */
+  /**
+   * The machine's boot id and the directory's inode. Unlike {@code instanceId}, this differs in a
+   * copy of the directory.
+   */
   public String location() {
     return location;
   }

@@ -26,7 +26,10 @@ public interface DiskSpace {
     };
   }
 
-  /** What the file store of a path can take until this fraction is used; unlimited if unknown. */
+  /**
+   * How many more bytes the file store of a path can take until this fraction of it is used.
+   * Negative if more is used already, and {@code Long.MAX_VALUE} if the size is unknown.
+   */
   static long bytesBelow(Path path, double fraction) {
     File disk = path.toFile();
     long used = disk.getTotalSpace() - disk.getFreeSpace();

@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
 public final class DiskUsageMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUsageMonitor.class);
 
-  /** The rest is for the flushes and checkpoints that free the space of deleted rows. */
+  /**
+   * From this usage on, deletions are refused too. The rest of the disk is for the flushes and
+   * checkpoints that free the space of deleted rows.
+   */
   private static final double EXHAUSTED_FRACTION = 0.99;
 
   private final DiskSpace disk;
@@ -56,9 +59,12 @@ public final class DiskUsageMonitor {
   }
 
   /**
-   * Sets the fraction of the disk that the largest merge needs. Without that room, deletions could
-   * free nothing. Half of the space above the limit of writes is for merges; the rest of a larger
-   * merge counts as used.
+   * Sets the fraction of the disk that the largest merge of a store's runs needs. Without that
+   * room, deletions could free nothing.
+   *
+   * <p>Half of the space above the {@code refuse} watermark is set aside for merges, and what a
+   * merge needs beyond that counts as used. For example, with {@code refuse} at 92 %, 4 % are set
+   * aside. If a merge needs 10 %, the disk counts as 6 % fuller than it is.
    */
   public void reserveForMerge(double fraction) {
     mergeFraction = fraction;

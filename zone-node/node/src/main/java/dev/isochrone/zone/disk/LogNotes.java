@@ -14,9 +14,16 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Notes which log each replica on this disk follows. The directory can't tell that: while a log is
- * divided, the directory is ahead of the nodes, and each node divides the log at its own time.
- * Thread-safe.
+ * Notes on disk which Raft log each of this node's replicas follows. Several partitions can share a
+ * log, and a <b>division</b> gives some of them a log of their own. The cluster's directory can't
+ * tell which log a replica follows: during a division the directory is ahead of the nodes, and each
+ * node divides the log at its own time.
+ *
+ * <p>In a division, a replica first <b>leaves</b> its log at a position, and later <b>follows</b>
+ * the next log. If the node has missed the division, it <b>abandons</b> the replica instead: it
+ * deletes the replica's files, and fetches the state from the members of the next log.
+ *
+ * <p>Thread-safe.
  */
 public final class LogNotes {
   private static final String LOG = "log.";
@@ -44,14 +51,17 @@ public final class LogNotes {
   }
 
   /**
-   * The position at which a replica left its log, and serves nothing until it has another one;
-   * empty if it has not left.
+   * The position at which a replica left its log; empty if it has not left. After leaving, the
+   * replica serves nothing until it follows another log.
    */
   public synchronized Optional<LogPosition> leaving(int partition) {
     return position(LEAVING + partition);
   }
 
-  /** What a replica had before it was abandoned; empty if it was not. */
+  /**
+   * The log position that a replica had applied before it was abandoned; empty if it was not
+   * abandoned.
+   */
   public synchronized Optional<LogPosition> reached(int partition) {
     return position(REACHED + partition);
   }
@@ -81,8 +91,8 @@ public final class LogNotes {
   }
 
   /**
-   * Notes durably that these replicas leave a log after this position. Ignores those that already
-   * follow another one: the log is replayed after a restart.
+   * Notes durably that these replicas leave a log after this position. Ignores replicas that
+   * already follow another log, because a restart replays the entry that divided the log.
    */
   public synchronized void leave(int log, Collection<Integer> partitions, LogPosition position)
       throws IOException {
@@ -94,7 +104,10 @@ public final class LogNotes {
 
   /**
    * Notes durably that these replicas begin anew with another log, and that their files must be
-   * deleted. The controllers still expect what they had.
+   * deleted.
+   *
+   * @param reached the position that each replica had applied, by partition. It is kept, because
+   * the controllers still expect this disk to have reached it
    */
   public synchronized void abandon(Map<Integer, LogPosition> reached, int log) throws IOException {
     reached.forEach((partition, position) -> {

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which nodes of this region have a full disk: this node by its own monitor, the others by their
- * last answer, which is a few seconds old while they run. Thread-safe.
+ * Tracks which nodes of this region have a full disk. This node's state comes from its own monitor.
+ * Another node's state comes from its last answer, which is a few seconds old while that node runs.
+ * Thread-safe.
  */
 public final class RegionDisks {
   private final DiskUsageMonitor own;
@@ -39,8 +40,8 @@ public final class RegionDisks {
 
   /**
    * Whether this node, as the leader of these replicas, must refuse writes: its own disk is full,
-   * or no majority has room. Full followers store every write until they stop, and the log must be
-   * able to go on without them.
+   * or at least half of the replicas have full disks. A follower with a full disk still stores
+   * every write until it stops, so a majority must be able to go on without such followers.
    */
   public boolean refusesWrites(Collection<NodeId> replicas) {
     int full = 0;

@@ -14,9 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where a node's logs ended when it started without an answer of the controllers. The other members
- * soon send it what its disk lacks, so the note is the only trace of an older copy until a
- * controller has compared it. The first such start counts. Not thread-safe.
+ * Notes where a node's logs ended when it started without an answer from the controllers.
+ *
+ * <p>At a start, the controllers normally compare the ends of the logs with their records, to
+ * recognise a disk that was restored from an older copy. If the node starts without that check, the
+ * other members soon send it the entries that its disk lacks. This note is then the only trace of
+ * the older copy, until a controller has compared it. Further unconfirmed starts keep the first
+ * note.
+ *
+ * <p>Not thread-safe.
  */
 public final class StartNote {
   private final Path file;

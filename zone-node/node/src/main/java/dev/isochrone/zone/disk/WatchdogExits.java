@@ -53,7 +53,8 @@ public final class WatchdogExits {
   }
 
   /**
-   * Refuses a start soon after too many exits. A clock that was set back at most doubles the pause.
+   * Refuses a start soon after too many exits. Differences of times count by their absolute value,
+   * so a clock that was set back at most doubles the pause.
    *
    * @param wallMillis the current time, in Unix milliseconds
    */

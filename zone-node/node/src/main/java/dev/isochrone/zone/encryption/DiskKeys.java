@@ -17,14 +17,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Notes which keys a disk needs. The file exists from the moment at which the node first has a
- * primary key. Thread-safe.
+ * Notes in a file which of the region's data keys this disk needs, so that no needed key is
+ * retired, and the node does not start with the wrong keys. Keys have rising numbers, and the
+ * <b>primary</b> key encrypts new data.
+ *
+ * <p>The file has the number of the oldest key that may be in use on the disk, and a <b>sample</b>:
+ * a short text encrypted with the primary key. Decrypting the sample proves that the node has the
+ * right key. The text itself says whether all row keys on the disk are encrypted too, or possibly
+ * only the values.
+ *
+ * <p>The file exists from the moment at which the node first has a primary key. Thread-safe.
  */
 final class DiskKeys {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a disk", 1);
   private static final byte[] NOTHING = {};
 
-  /** Earlier releases empty the sample at each start, and so withdraw this claim. */
+  /**
+   * The sample's text if the disk has no row keys in plaintext. Earlier releases write an empty
+   * text at each start, and so withdraw this claim when they run on the disk.
+   */
   private static final byte[] ROW_KEYS_ARE_ENCRYPTED = {1};
 
   /** In place of the oldest key while the disk has no data. */
@@ -37,7 +48,7 @@ final class DiskKeys {
 
   @GuardedBy("this") private Optional<DataKey> primary = Optional.empty();
 
-  /** A text under the primary key, by which the key is recognised. */
+  /** The encrypted sample; empty if the node never had a primary key. */
   @GuardedBy("this") private Bytes sample;
 
   private DiskKeys(Path file, int oldest, Bytes sample) {
@@ -68,7 +79,10 @@ final class DiskKeys {
     }
   }
 
-  /** The disk may have bytes under this key and all later ones. */
+  /**
+   * The number of the oldest key that the disk may need: it may have bytes under this key and all
+   * later ones. {@code Keyring.PLAIN} if it may have plaintext, or has no data yet.
+   */
   int oldest() {
     return isEmpty() ? Keyring.PLAIN : oldest;
   }
@@ -87,7 +101,10 @@ final class DiskKeys {
     return !sample.isEmpty();
   }
 
-  /** Reads the sample. Fails unless these are the keys with which the disk was encrypted. */
+  /**
+   * Decrypts the sample, and learns from it whether the disk may have plain row keys. Fails unless
+   * these are the keys with which the disk was encrypted.
+   */
   synchronized void check(Map<Integer, DataKey> keys) throws IOException {
     if (sample.isEmpty()) {
       return;
@@ -122,7 +139,7 @@ final class DiskKeys {
     return key;
   }
 
-  /** Must precede the first write with a new primary key. */
+  /** Notes a new primary key. Call it before the first write with that key. */
   synchronized void onPrimary(DataKey key) throws IOException {
     primary = Optional.of(key);
     note(Math.min(oldest, key.id()), hasPlainRowKeys);

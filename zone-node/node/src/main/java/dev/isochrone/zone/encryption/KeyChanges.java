@@ -23,11 +23,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Changes the keys of this node's region. Each change first asks all nodes, so that none gets keys
- * that it can't unwrap, meets a key that it lacks, or loses one that it needs. The controllers then
- * store it, unless another change came first. Thread-safe; never blocks.
+ * Changes the data keys of this node's region. Data keys are numbered from 1, and the
+ * <b>primary</b> key encrypts new data. The controllers store them wrapped, that is, encrypted by
+ * the operator's <b>wrapping key</b>. A rotation takes two changes: {@code add} and then {@code
+ * activate}.
  *
- * <p>Changes return the version of the keys that has them.
+ * <p>Each change first asks all nodes of the region. That makes sure that no node gets keys that it
+ * can't unwrap, meets data under a key that it lacks, or loses a key that it needs. The controllers
+ * then store the change, unless another change came first. Each change returns the version of the
+ * region's keys that contains it.
+ *
+ * <p>Thread-safe; never blocks.
  */
 public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subjects) {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
@@ -36,7 +42,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
 
   /** The servers of the region. */
   public interface Servers {
-    /** Asks all nodes for their states, after they have tried these keys. */
+    /**
+     * Asks all nodes for the state of their keys. If {@code trial} is present, each node first
+     * tries to unwrap those keys, and reports a failure as its problem.
+     */
     CompletableFuture<SortedMap<NodeId, Outcome<KeyState>>> survey(Optional<RegionKeys> trial);
 
     /** Lets the controllers store the next version. */
@@ -44,8 +53,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
   }
 
   /**
-   * Creates a key that is not primary yet.
+   * Creates a key that is not primary yet. Changes nothing if the region has had a key with this
+   * number, so the call can be repeated.
    *
+   * @param uri the wrapping key; needed only for the first key
    * @param without nodes that need not answer
    */
   public CompletableFuture<Outcome<Long>> add(
@@ -90,7 +101,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
         : store(now.get().activating(id), without);
   }
 
-  /** Wraps the keys that this node has in memory, so the former wrapping key is not needed. */
+  /**
+   * Wraps all data keys with another wrapping key. It takes the unwrapped keys from this node's
+   * memory, so it works even if the former wrapping key is lost.
+   */
   public CompletableFuture<Outcome<Long>> rewrap(WrappingKeyUri uri, Set<String> without) {
     if (belongsToSubject(uri)) {
       return invalid(KEY_OF_SUBJECT);
@@ -122,7 +136,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
             }));
   }
 
-  /** Erased subjects count, because their keys are about to be destroyed. */
+  /**
+   * Whether a subject uses this wrapping key. Erased subjects count too, because their wrapping
+   * keys are about to be destroyed.
+   */
   private boolean belongsToSubject(WrappingKeyUri uri) {
     return subjects.get().all().stream()
         .anyMatch(subject -> subject.wrappingKey().equals(uri.toString()));
@@ -141,7 +158,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
         survey(Optional.of(next), next.version() - 1, without), states -> servers.store(next));
   }
 
-  /** Refused unless all nodes have this version and no problem. */
+  /**
+   * Asks all nodes. Refused unless each node, except those in {@code without}, has this version of
+   * the keys and reports no problem.
+   */
   private CompletableFuture<Outcome<List<KeyState>>> survey(
       Optional<RegionKeys> trial, long version, Set<String> without) {
     return servers

@@ -37,9 +37,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Unwraps the region's keys for a node: at its start, and whenever they change. It also repeats
- * that regularly, because a lost wrapping key can be replaced only while nodes have the keys in
- * memory. Calls of key services run on one thread of its own. Thread-safe.
+ * Loads the region's data keys into a node's {@link Keyring}: at the node's start, and whenever
+ * they change. The keys are stored wrapped, that is, encrypted by the operator's wrapping key, and
+ * a key service unwraps them.
+ *
+ * <p>The node also unwraps its loaded keys again regularly, to notice a lost wrapping key early.
+ * Such a key can be replaced only while running nodes still have the data keys in memory.
+ *
+ * <p>After the start, calls of key services run on one thread of this class. Thread-safe.
  */
 public final class NodeKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
@@ -150,7 +155,10 @@ public final class NodeKeys implements AutoCloseable {
     }
   }
 
-  /** The oldest key that a disk may need; above all numbers if it needs none. Reads a file. */
+  /**
+   * The number of the oldest key that a disk may need; {@code Integer.MAX_VALUE} if it needs none.
+   * Reads a file.
+   */
   public static int oldestNeeded(DataDirectory data) {
     try {
       DiskKeys disk = DiskKeys.open(data.root(), data.hasLogs());
@@ -165,7 +173,7 @@ public final class NodeKeys implements AutoCloseable {
     return fingerprint(readFile(config));
   }
 
-  /** The same for this running node. */
+  /** Identifies the newest key that this running node has received; empty if it has none. */
   public String fingerprint() {
     return fingerprint(newest());
   }
@@ -216,8 +224,9 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Unwraps all keys, also those that the node has. If the wrapping key was replaced under its
-   * name, a new key would otherwise leave a set that neither of the two can unwrap.
+   * Unwraps all keys, also those that the node already has. This detects a wrapping key that was
+   * replaced under the same name. Otherwise a new data key would be accepted, and neither the old
+   * nor the new wrapping key could unwrap the whole set.
    */
   private SortedMap<Integer, DataKey> unwrap(Optional<RegionKeys> keys) throws IOException {
     SortedMap<Integer, DataKey> unwrapped = new TreeMap<>();
@@ -264,6 +273,10 @@ public final class NodeKeys implements AutoCloseable {
     }
   }
 
+  /**
+   * Tests whether the loaded keys can still be unwrapped, as a restart would need. Logs when that
+   * changes.
+   */
   private void check() {
     String failure = failureToUnwrap(loaded);
     if (failure.isEmpty() != checkFailure.isEmpty()) {
@@ -330,6 +343,7 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   private KeyState state(String failure) {
+    // `load` sets `loaded` last, so the values below are at least as new as this version.
     long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
     return new KeyState(
         version,
@@ -340,8 +354,9 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Returns the state, with the problem that these keys would cause. Keeps none of them. The loss
-   * of the present wrapping key is no such problem, or nothing could replace that key.
+   * Tries to unwrap these keys, keeps none of them, and returns the node's state with any failure
+   * as its problem. The state leaves out a failure to unwrap the present keys, because otherwise a
+   * lost wrapping key could never be replaced.
    */
   public CompletableFuture<KeyState> tryOut(RegionKeys keys) {
     return CompletableFuture.supplyAsync(() -> state(failureToUnwrap(Optional.of(keys))), thread);

@@ -61,16 +61,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Erases the rows of a prefix that this region writes, one slice of a partition at a time. That
- * includes deleted rows, whose content may still be in history or in conflict records. Thread-safe;
- * never blocks.
+ * Erases the rows with a key prefix that this region writes. An erasure is a deletion that also
+ * hides the row's history and removes its conflict records. So rows that are deleted already are
+ * erased too, because their content may still be in history or in conflict records.
+ *
+ * <p>Each call erases one <b>slice</b>: a bounded number of rows of one partition that this node
+ * leads, in one log entry. The result has the token for the next slice. Thread-safe; never blocks.
  */
 public record RowEraser(
     Gateway gateway, LocalReplicas replicas, HybridClock clock, HistoryThreads threads) {
   /** Bounds how long a slice holds its thread. */
   private static final int READ_MAX = 10_000;
 
-  /** Bounds how long its log entry delays other writes. */
+  /**
+   * The number of erasures at which a slice ends. Bounds how long its log entry delays other
+   * writes.
+   */
   public static final int ERASURES_MAX = 500;
 
   /**
@@ -82,9 +88,15 @@ public record RowEraser(
    */
   public record Erased(int rows, HlcTimestamp at, int homeVersion, Optional<ResumeToken> next) {}
 
-  /** A row to erase. */
+  /**
+   * A row to erase, or a chunk of one of its large values.
+   *
+   * @param erasure the write that erases it
+   * @param isLive whether it is a row that is not deleted yet; false for chunks
+   */
   public record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
 
+  /** The rows of one slice, and the token of the next slice; empty after the last slice. */
   public record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
 
   /** Erases a slice, and waits until all regions that hold its rows have done the same. */
@@ -120,6 +132,10 @@ public record RowEraser(
                 version -> new Erased(rows, version.stamp().at(), homeVersion, slice.next)));
   }
 
+  /**
+   * Finds the rows of the next slice. A key counts if it has a stored row, a tombstone, or only a
+   * conflict record, and if its home is this region.
+   */
   private Slice read(
       Directory directory, TableSpec table, ScanRange range, Optional<ResumeToken> resume)
       throws RefusedException, FormatException {
@@ -151,7 +167,8 @@ public record RowEraser(
       Set<StoredKey> seen = new HashSet<>();
       int examined = 0;
       for (StoredKey key : stored.keySet()) {
-        // A row that was written since an earlier slice must not outlive its chunks.
+        // A chunk is erased together with its row. The row may have been written again since an
+        // earlier slice erased it, and must not outlive its chunks.
         StoredKey rowKey = key.isChunk() ? Chunks.rowOf(table, key) : key;
         for (StoredKey each :
             place.contains(rowKey) ? List.of(rowKey, key) : List.<StoredKey>of()) {
@@ -166,7 +183,8 @@ public record RowEraser(
                     Condition.None.NONE));
           }
         }
-        // Beyond the first two bounds, rows or conflict records have not been read.
+        // The first two conditions mean that a read has hit its limit, so later rows or conflict
+        // records may be missing from `stored`. The third bounds the log entry.
         if (++examined == READ_MAX
             || rows.resumeAfter().equals(Optional.of(key))
             || traces.size() >= ERASURES_MAX) {
@@ -184,7 +202,11 @@ public record RowEraser(
         .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
   }
 
-  /** Chunks follow all rows of their slot, so a range within a partition key lacks them. */
+  /**
+   * The additional range that has the chunks of the rows' large values, if the prefix lies within
+   * one partition key. Chunks are stored after all rows of their slot, so the range of the rows
+   * lacks them.
+   */
   private static Optional<StoredKeyRange> chunksBeside(
       RangeLocation place, ScanRange range, Optional<ResumeToken> resume) {
     Bytes prefix = KeyTuple.encodeMarked(range.prefix().orElseThrow());
@@ -194,7 +216,11 @@ public record RowEraser(
         .map(keys -> resume.map(token -> token.remaining(keys)).orElse(keys));
   }
 
-  /** A row that is still on its way here would be missed. */
+  /**
+   * Refuses unless the leader has all rows of the table that belong to it, because the erasure
+   * would miss a row that is still on its way here. Rows can be on their way after a start, in a
+   * split or merge, while a region departs, and while a home moves to this region.
+   */
   public void requireAllRows(
       Directory directory,
       TableSpec table,
@@ -222,6 +248,10 @@ public record RowEraser(
     }
   }
 
+  /**
+   * Builds the erasure of one row; refused if the row can't be written here now. The erasure of a
+   * multi-master row carries the context of its stored siblings, and so replaces them all.
+   */
   public Trace trace(
       LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader, Condition condition)
       throws RefusedException, FormatException {

@@ -37,6 +37,10 @@ record Deadlines(ColumnView view, RowSealer sealer) {
     return !ttl.isNone() && start <= millis - ttl.length().toMillis();
   }
 
+  /**
+   * The time in the ttl's column, in milliseconds; the latest one if the row has siblings. {@code
+   * NEVER} if the column has no timestamp.
+   */
   private long timeIn(String column, KeyedRow row) throws FormatException, RefusedException {
     for (int i = 0; i < view.table().key().size(); i++) {
       if (view.table().key().get(i).name().equals(column)) {

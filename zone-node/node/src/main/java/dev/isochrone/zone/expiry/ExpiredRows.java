@@ -64,7 +64,11 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
     static final Slice NONE = new Slice(List.of(), Optional.empty());
   }
 
-  /** Finds nothing if the table has changed. */
+  /**
+   * Reads the start of a range, and returns the deletions of its expired rows and left-over chunks.
+   * Finds nothing if the table has changed in the directory, or if the leader can't decide on
+   * expiry now.
+   */
   Slice read(PartitionReplica leader, TableSpec table, StoredKeyRange range)
       throws FormatException, RefusedException {
     Directory directory = gateway.directory();
@@ -100,7 +104,9 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
   }
 
   /**
-   * A chunk may be older than its row, so it goes only once a later version of the row lacks it.
+   * Whether a chunk of a large value belongs to no row any more. Chunks don't expire by their own
+   * time, because a chunk may be older than its row. A chunk is left over once a later version of
+   * the row, or its tombstone, does not refer to it.
    */
   private boolean isLeftOver(TableSpec table, KeyedRow chunk, StoreSnapshot snapshot)
       throws FormatException, RefusedException {
@@ -119,7 +125,10 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
             .isEmpty();
   }
 
-  /** While an upgrade can be taken back, rows expire by their stored fields, as in 0.3.0. */
+  /**
+   * How to find the ttl's column in a stored row. While an upgrade can be taken back, the view
+   * ignores the SQL definition, so rows expire by their stored fields, as in 0.3.0.
+   */
   private ColumnView view(TableSpec table) {
     return ColumnView.of(
         FormatFeature.SQL_COLUMNS.isOn(formatLevel.getAsInt())
@@ -127,15 +136,22 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
             : table.with(table.attributes().withDefinition(Bytes.EMPTY)));
   }
 
-  /** A load takes no other writes than its own. */
+  /**
+   * Whether the table has a ttl and takes ordinary writes. A table that is being loaded takes only
+   * the writes of the load.
+   */
   static boolean canExpire(TableSpec table) {
     return !table.attributes().ttl().isNone() && table.checkChangeable().isEmpty();
   }
 
   /**
-   * How long ago a row must have expired, so that all timely renewals are in this state. Empty
-   * while it may lack renewals for longer: its disks may be older ones, or another writing region
-   * is away.
+   * How long ago a row must have expired before it may be deleted. A <b>renewal</b> is a write that
+   * extends a row's life, and the replica must have all renewals from before the expiry. At a row's
+   * home, that needs no delay. A multi-master table needs the replica's staleness, because other
+   * regions renew rows too.
+   *
+   * <p>Empty if nothing may be deleted now, because renewals may be missing for longer: the disks
+   * may be older ones, or another writing region is away.
    */
   private Optional<Duration> delay(TableSpec table, PartitionMetadata metadata) {
     if (metadata.lineage().mayHaveOlderDisks()) {
@@ -149,7 +165,11 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
             .filter(staleness -> staleness.compareTo(STALENESS_MAX) <= 0);
   }
 
-  /** Empty if another region deletes the row, or if no client could write it here now. */
+  /**
+   * The deletion of an expired row. Empty if another region deletes the row, or if no client could
+   * write it here now. A multi-master row is deleted by the region that wrote its newest version,
+   * or by any holder if that region is no holder any more.
+   */
   private Optional<Mutation> deletion(
       Directory directory, TableSpec table, KeyedRow row, PartitionReplica leader)
       throws FormatException {
@@ -179,8 +199,8 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
             new Condition.IsVersion(row.row().version()),
             new Mutation.RoutedBy(home.ruleVersion(), home.epoch(), located.homeVersion()),
             new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()),
-            // The condition misses a sibling that arrives with an older stamp. It is not in this
-            // context.
+            // The version condition does not notice a sibling that arrives meanwhile with an older
+            // stamp. Such a sibling is not in this context, so it survives the deletion.
             located.isHomed()
                 ? Optional.empty()
                 : Optional.of(SiblingCodec.decode(row.key(), row.row().record()).context())));

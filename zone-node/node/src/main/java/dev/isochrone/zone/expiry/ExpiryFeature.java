@@ -47,10 +47,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through the tables with a ttl in the partitions that this node leads, and deletes expired
- * rows by ordinary writes, or by transactions if SQL defines the table. One thread reads one slice
- * at a time and pauses after it, which bounds the load. A slice that is refused waits for the next
- * pass.
+ * Deletes expired rows in the partitions that this node leads, by ordinary writes, or by
+ * transactions if SQL defines the table.
+ *
+ * <p>One thread goes through all tables with a ttl, which is one <b>pass</b>. It reads a
+ * <b>slice</b> of a bounded number of rows, deletes the expired ones, and pauses, which bounds the
+ * load. If a slice is refused, its rows wait for the next pass. If expired rows of a table can't be
+ * deleted, {@link Stalls} gets the reason.
  */
 public final class ExpiryFeature implements NodeFeature {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryFeature.class);
@@ -63,7 +66,10 @@ public final class ExpiryFeature implements NodeFeature {
   /** After a pass, the thread rests this many pauses for each slice that had nothing to delete. */
   private static final int REST_FACTOR = 4;
 
-  /** Enough to halve a slice down to one slow row. After more, the other tables get their turn. */
+  /**
+   * How many transactions in a row may time out; enough to halve a slice down to one slow row.
+   * After that, the other tables get their turn.
+   */
   private static final int TIMEOUTS_MAX = 12;
 
   private final Gateway gateway;
@@ -119,7 +125,10 @@ public final class ExpiryFeature implements NodeFeature {
     }
   }
 
-  /** Sweeps all partitions that this node leads, even if one fails. */
+  /**
+   * Sweeps a table in all partitions that this node leads, even if one fails. Returns the number of
+   * full slices that had nothing to delete.
+   */
   private long sweep(TableSpec table) {
     long emptySlices = 0;
     Exception failure = null;
@@ -183,7 +192,13 @@ public final class ExpiryFeature implements NodeFeature {
     }
   }
 
-  /** Retries a failed transaction in halves, so that one row does not hold up the others. */
+  /**
+   * Deletes expired rows of a SQL table in one transaction. If that times out or is refused for
+   * good, it tries each half of the rows, so that one row does not hold up the others.
+   *
+   * @throws RefusedException the refusal may pass, or too many transactions have timed out; the
+   * sweep of the partition then ends
+   */
   private void expire(TableSpec table, Map<Key, Version> rows) throws RefusedException {
     var outcome = defined.expire(table, rows, TimeLimit.in(TRANSACTION_TIMEOUT, gateway.ticker()));
     await(CompletableFuture.anyOf(outcome, stopped), TRANSACTION_TIMEOUT.multipliedBy(2));

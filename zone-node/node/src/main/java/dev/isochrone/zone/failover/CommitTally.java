@@ -17,9 +17,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts versions of a failed region by commit and table. Not thread-safe. */
+/**
+ * Counts versions that a failed region has written, by commit and table, for the preview of a
+ * failover. A commit is identified by a hash that is the same in all partitions and regions, so
+ * their tallies can be joined. Not thread-safe.
+ */
 final class CommitTally {
-  /** An answer then has about 1 MiB. */
+  /**
+   * The maximum number of pairs of commit and table. A full tally makes an answer of about 1 MiB.
+   */
   private static final int ENTRIES_MAX = 32_768;
 
   private record Entry(long commit, int tableId) {}
@@ -37,7 +43,10 @@ final class CommitTally {
     return hash(id.committedAt(HlcTimestamp.MIN));
   }
 
-  /** Leaves out the commit time, which an intent does not know. */
+  /**
+   * Hashes the transaction id in a version's cause. Skips the first 8 bytes, which are the commit
+   * time, because a prepared transaction does not know that time and must get the same hash.
+   */
   private static long hash(RowVersion.CauseOf cause) {
     return hasher()
         .putBytes(cause.id().shared(), Long.BYTES, cause.id().length() - Long.BYTES)
@@ -45,7 +54,10 @@ final class CommitTally {
         .asLong();
   }
 
-  /** The versions of any other commit have one partition, and one time. */
+  /**
+   * The hash of the commit that wrote a version. A commit in two phases has a transaction id. Any
+   * other commit writes to one partition at one time, so these two identify it.
+   */
   private long hash(StoredKey key, RowVersion version) {
     return version.cause().cause() == Cause.TRANSACTION
         ? hash(version.cause())

@@ -37,6 +37,7 @@ public record RevertedCounter(
     for (int tableId : new TreeSet<>(query.tables())) {
       isComplete &= directory.table(tableId).map(table -> add(table, tally)).orElse(false);
     }
+    // The heir will complete the transactions that are prepared here, so their writes are not lost.
     Set<Long> completed =
         replica.transactions().intents().stream()
             .map(intent -> CommitTally.hash(intent.id()))
@@ -45,7 +46,7 @@ public record RevertedCounter(
         tally.commits(), completed, isComplete && applied() == query.applied());
   }
 
-  /** Returns whether all were counted. */
+  /** Adds the table's versions that the cut would revert. Returns whether all were counted. */
   private boolean add(TableSpec table, CommitTally tally) {
     LostVersions lost =
         new LostVersions(
@@ -67,7 +68,10 @@ public record RevertedCounter(
     }
   }
 
-  /** The failover may have happened meanwhile. */
+  /**
+   * Whether the failover concerns the row: its home is the failed region, or the failover has
+   * happened meanwhile and has taken the row from there.
+   */
   private boolean isInherited(TableSpec table, StoredKey key) {
     return Succession.locate(directory, table, key)
         .filter(
@@ -75,6 +79,10 @@ public record RevertedCounter(
         .isPresent();
   }
 
+  /**
+   * The sum of this partition's positions in the failed region's outboxes. If it differs from the
+   * sum in the query, some writes may be counted both as reverted and as unreceived.
+   */
   private long applied() {
     return replica.metadata().parts().cursors().entrySet().stream()
         .filter(cursor ->

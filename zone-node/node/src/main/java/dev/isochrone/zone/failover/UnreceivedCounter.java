@@ -21,7 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Counts the writes in an outbox that heirs have not received. Reads the disk; not thread-safe. */
+/**
+ * Counts the writes that a failover would lose because the heirs have not received them. It runs in
+ * the failed region, for one partition. The caller says how far each partition of each heir has
+ * received this partition's outbox, and the counter reads the outbox from there. Reads the disk;
+ * not thread-safe.
+ */
 public final class UnreceivedCounter {
   private static final int SLICE_BYTES_MAX = 1 << 20;
 
@@ -70,7 +75,7 @@ public final class UnreceivedCounter {
     return new UnreceivedWrites(counter.byTable, isComplete, counter.tally.commits());
   }
 
-  /** Returns whether all were counted. */
+  /** Counts the writes that one heir lacks. Returns whether all were counted. */
   private boolean add(UnreceivedQuery.Heir heir) {
     Optional<Layout> layout = directory.region(heir.region()).map(RegionEntry::layout);
     if (layout.isEmpty() || heir.positions().isEmpty()) {
@@ -81,6 +86,7 @@ public final class UnreceivedCounter {
     boolean isComplete = true;
     while (position < last) {
       OutboxSlice slice = outbox.read(position, SLICE_BYTES_MAX);
+      // A slice that begins elsewhere means that the outbox has dropped changes.
       isComplete &= slice.from() == position;
       for (Change change : slice.changes()) {
         if (change.kind() == Change.Kind.ROW && isInherited(change.key(), heir)) {
@@ -95,7 +101,10 @@ public final class UnreceivedCounter {
     return isComplete;
   }
 
-  /** A row that has left the region stays with its new home. */
+  /**
+   * Whether this heir gets the row. A row that has already left the failed region stays with its
+   * new home. Any other row goes to the heir of its table.
+   */
   private boolean isInherited(StoredKey key, UnreceivedQuery.Heir heir) {
     return directory
         .table(key.tableId())
@@ -105,7 +114,10 @@ public final class UnreceivedCounter {
         .orElseGet(() -> heir.tables().contains(key.tableId()));
   }
 
-  /** Returns whether it is known if the heir has the change. */
+  /**
+   * Counts a change if the heir lacks it. Returns false if that is unknown, or if the change could
+   * not be counted.
+   */
   private boolean add(Change change, UnreceivedQuery.Heir heir, Layout layout) {
     Optional<Long> received =
         change.key().slot().map(slot -> heir.positions().get(layout.owner(slot).id()));

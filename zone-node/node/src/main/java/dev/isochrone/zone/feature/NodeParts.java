@@ -84,8 +84,8 @@ public record NodeParts(
   }
 
   /**
-   * What this node may write. Without controllers, an operator ends the first level by configuring
-   * limits of the outbox.
+   * The format level up to which this node may write. A cluster without controllers can't finalize
+   * an upgrade. It stays at the first level until an operator configures limits of the outbox.
    */
   public int formatLevel() {
     if (controllers.hasControllers()) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs a node's background tasks on one thread. An exception is reported and does not stop the
- * other tasks. Tasks run at multiples of their period since the start, so that many share one
- * wake-up, which costs an idle node more than the tasks.
+ * other tasks. Tasks run at multiples of their period since the start, so that many tasks share one
+ * wake-up of the thread. On an idle node, the wake-ups cost more than the tasks.
  */
 public final class NodeTasks {
   /** The period of tasks that react to changes. */

@@ -21,7 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tokens of a multi-master table, which follow the copy in one region. Pure.
+ * Opens and advances the tokens of a multi-master table's feed. Each region receives the table's
+ * versions in its own order, so a token follows the copy in one region, and its position is valid
+ * only there. Pure.
  *
  * <pre>
  *   the token's region                    the feed
@@ -30,7 +32,8 @@ import java.util.TreeMap;
  *   was lost with changes that were read  ends
  * </pre>
  *
- * A consumer can use a token twice, so the choice of the next region must not depend on the caller.
+ * <p>A consumer can use a token twice, so the choice of the next region must not depend on the
+ * caller.
  */
 final class CopyTokens {
   private CopyTokens() {}
@@ -50,6 +53,7 @@ final class CopyTokens {
             .map(RegionEntry::region)
             .filter(region -> directory.mayHold(rows.table(), region))
             .toList();
+    // The holders are sorted by origin, so the first one is the oldest.
     Region serving = holders.contains(followed) ? followed : holders.get(0);
     if (!serving.equals(rows.region())) {
       String message =
@@ -71,6 +75,8 @@ final class CopyTokens {
         throw FeedTokens.lost(departure, departure.sharedUpTo());
       }
     }
+    // Continue in this region from the time up to which the consumer has the versions of all
+    // regions. Later changes may repeat.
     HlcTimestamp since = copy.complete();
     return new FeedToken(
             token.tableId(),
@@ -95,7 +101,10 @@ final class CopyTokens {
                 .after(read.wholeUpTo(), reach.frontier(), reach.seen().time()));
   }
 
-  /** The token names the present regions, so that earlier losses don't concern it. */
+  /**
+   * Gives every present region the same position. The token thus names exactly these regions, so
+   * the loss of a region that left earlier does not concern it.
+   */
   private static SortedMap<Origin, FeedPosition> atAll(FeedRows rows, FeedPosition position) {
     SortedMap<Origin, FeedPosition> positions = new TreeMap<>();
     rows.directory().regions().values().forEach(region -> positions.put(region.origin(), position));

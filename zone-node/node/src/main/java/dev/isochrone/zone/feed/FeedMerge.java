@@ -19,11 +19,16 @@ import java.util.function.Predicate;
 /**
  * A page of a feed, merged from the parts of all partitions. Pure.
  *
- * @param positions after the page
+ * <p>A change is <b>due</b> once every partition has reported the changes of the same region up to
+ * that change's position. For example, if one partition has searched the changes of eu-west up to
+ * time 20 and another up to 15, the page has them up to 15. The later changes are <b>held</b>, and
+ * a later page finds them again. In the order by transaction, all regions end at the same position.
+ *
+ * @param positions the consumer's position in each region's changes, after the page
  * @param upTo the page has passed this time in all regions
- * @param isExact whether the consumer then has no change after {@code upTo}
+ * @param isExact whether the consumer then has all changes up to {@code upTo}, and none after it
  * @param heldUpTo the time of the last change that waits for another partition; MIN if none does
- * @param reaches those of all parts together
+ * @param reaches how far the page covers each region's changes, joined from all parts
  */
 record FeedMerge(
     List<StoredChange> changes,
@@ -41,7 +46,10 @@ record FeedMerge(
     return of(order, from, parts, limit, StoredChange::origin);
   }
 
-  /** In the copy of a multi-master table, all changes have positions of the copy's region. */
+  /**
+   * Merges a page of a multi-master table. Its feed follows one region's copy, so all changes have
+   * positions of that region, whichever region wrote them.
+   */
   static FeedMerge ofCopy(
       Origin origin, FeedPosition from, List<FeedPart> parts, ChangeRun.Limit limit) {
     return of(
@@ -86,7 +94,7 @@ record FeedMerge(
     return new FeedMerge(run.changes(), next, least.wholeUpTo(), isExact, heldUpTo, reaches);
   }
 
-  /** The same page without the other changes. */
+  /** The same page with only the wanted changes. The positions still pass the other changes. */
   FeedMerge only(Predicate<StoredChange> isWanted) {
     return new FeedMerge(
         changes.stream().filter(isWanted).toList(), positions, upTo, isExact, heldUpTo, reaches);
@@ -97,7 +105,11 @@ record FeedMerge(
     return changes.isEmpty() ? HlcTimestamp.MIN : changes.get(changes.size() - 1).position().time();
   }
 
-  /** Stops a region before a change whose old row comes from another region, and is not due yet. */
+  /**
+   * Keeps the changes of a moved row in order. If a change replaces a version that another region
+   * wrote, and that version is neither read nor due yet, the reach of the change's own region is
+   * lowered to just before the change.
+   */
   private static void waitForOldHomes(
       List<StoredChange> all, Map<Origin, FeedPosition> from, Map<Origin, Reach> reaches) {
     for (StoredChange change : all) {

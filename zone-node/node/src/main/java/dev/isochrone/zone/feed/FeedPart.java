@@ -18,9 +18,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A partition's share of a page: its next changes, and how far they reach for each region.
+ * One partition's contribution to a page of a feed: its next changes, and how far it has searched
+ * the changes of each region. {@link FeedMerge} joins the parts of all partitions.
  *
- * @param next where a {@link Replacement} continues
+ * @param next the row at which a {@link Replacement} continues; empty after its last row, and in an
+ * ordinary part
  */
 public record FeedPart(
     List<StoredChange> changes, SortedMap<Origin, Reach> reaches, Optional<ReplacedRow> next) {
@@ -31,15 +33,16 @@ public record FeedPart(
   }
 
   /**
-   * How far partitions have read the changes of one region.
+   * How far one or more partitions have searched the changes of one region.
    *
-   * <p>A region that is no home of the rows adds no changes, so its bound is the end. But a
-   * failover can make it a home at any time. So the token follows only its frontier and its
-   * changes.
+   * <p>A region that is no home of the rows adds no changes, so its bound is {@code
+   * FeedPosition.END}, and it holds no page back. But a failover can make it a home at any time,
+   * and the token must not have passed its first changes then. So the token's position advances
+   * only to that region's frontier, or to its last change.
    *
-   * @param bound the parts have all its changes up to here
-   * @param frontier it makes no further changes up to this time
-   * @param seen its last change that a search has passed
+   * @param bound the parts have all changes of the region up to this position
+   * @param frontier the region makes no further changes up to this time
+   * @param seen the region's last change that a search has passed
    */
   public record Reach(FeedPosition bound, HlcTimestamp frontier, FeedPosition seen) {
     Reach join(Reach other) {
@@ -50,7 +53,10 @@ public record FeedPart(
       return new Reach(bound.min(limit), frontier, seen);
     }
 
-    /** The position of a consumer that has all changes up to the bound. */
+    /**
+     * The position of a consumer that has all changes up to the bound. It never passes both the
+     * frontier and the last change that was seen.
+     */
     FeedPosition position() {
       return bound.min(FeedPosition.endOf(frontier).max(seen));
     }

@@ -15,24 +15,30 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Lets a feed return all changes of a patch after its publication, with that time. Positions keep
- * the stored times. Pure.
+ * Makes a patch appear in a feed at one moment, as it does for readers. A staged commit can take
+ * minutes to write its patch, and the stored versions have the times of their log entries. The
+ * patch's <b>span</b> lasts from its start to its <b>publication</b>, when the commit takes effect.
+ * The feed returns all changes of the patch after the publication, and with that time. The token's
+ * positions keep the stored times. Pure.
  *
  * <pre>
- *   the patch is   the feed
- *   applied        has no later change, so its time advances. Its positions stay before the patch
+ *   the patch is   the feed of a closed table
+ *   being written  shows no change, but its time advances. Its positions stay before the patch
  *   sealed         waits, because its nodes may disagree about the publication
  *   published      returns the changes, in pages that are not resolved
  * </pre>
  *
  * <p>If the table stays open, other changes lie among those of the patch, so the feed reads the
- * span twice. The first pass leaves the patch out, and ends just before the publication. The second
- * pass returns only the patch. A token is in that pass while its last change has the time of the
- * publication, and a position is earlier.
+ * span twice. The first <b>pass</b> leaves the patch out, and ends just before the publication. The
+ * second pass returns only the patch. The token has no flag for that: it is in the second pass
+ * while its last change has the time of the publication, and one of its positions is earlier.
  */
 record FeedPatches(Visibility visibility) {
 
-  /** A feed that begins within a patch gets all of it, because a snapshot of then has none. */
+  /**
+   * Moves a token that begins within the span of a closed table back to the span's start. Such a
+   * feed must get the whole patch, because a snapshot of that moment has none of it.
+   */
   FeedToken open(FeedToken token) {
     return visibility
         .spanAround(token.since())
@@ -50,24 +56,37 @@ record FeedPatches(Visibility visibility) {
         .orElse(token);
   }
 
-  /** A closed table has only hidden changes after this time. */
+  /**
+   * The last stored time that the feed may show. Later changes of a closed table belong to a patch
+   * that is not published yet. MAX if the table is not closed for a patch.
+   */
   HlcTimestamp lastShown() {
     return visibility.storedAt(HlcTimestamp.MAX).at();
   }
 
-  /** The end of the token's pass over the span of an open table. */
+  /**
+   * The position at which the token's pass over the span of an open table ends; {@code
+   * FeedPosition.END} if no such span lies ahead.
+   */
   FeedPosition endOfPass(FeedToken token) {
     return nextOpenSpan(token)
         .map(span -> FeedPosition.endOf(isInPatch(token, span) ? span.to() : beforeEnd(span)))
         .orElse(FeedPosition.END);
   }
 
-  /** The token's pass has only versions with later times. */
+  /**
+   * The time after which versions count for this token. In the second pass, that is the start of
+   * the span, even if the feed began later.
+   */
   HlcTimestamp since(FeedToken token) {
     return patchInPass(token).map(Span::from).orElse(token.since());
   }
 
-  /** Whether a change belongs to the token's pass. An heir may undo a patch, and apply it again. */
+  /**
+   * Tests whether a change belongs to the token's pass. A change counts as part of the patch if its
+   * old or its new version does, because an heir may undo a patch, and apply it again. The second
+   * pass also has the changes at the exact time of the publication.
+   */
   Predicate<StoredChange> inPass(FeedToken token) {
     Optional<Span> patch = patchInPass(token);
     return change -> {
@@ -90,7 +109,9 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * Keeps a token before the changes that are hidden, and takes it from one pass to the next.
+   * Corrects the token after a page. Within a pass, it keeps the positions before changes that are
+   * still hidden. At the end of the first pass, it sets them back to the start of the span, which
+   * begins the second pass. At the end of the second pass, it moves them to the publication.
    *
    * @param next follows {@code token} after a page that has passed the time {@code upTo}
    */
@@ -107,7 +128,10 @@ record FeedPatches(Visibility visibility) {
         .after(next.homeVersion(), span.to());
   }
 
-  /** Dates a page that ends within a patch just before the publication. */
+  /**
+   * Corrects the time of a page that ends in the middle of a patch. The consumer has only a part of
+   * the patch, so the page is not resolved, and its time is just before the publication.
+   */
   FeedPage date(FeedToken token, FeedPage page) {
     return patchInPass(token)
         .filter(span -> span.to().isAfter(page.upTo()))
@@ -122,7 +146,10 @@ record FeedPatches(Visibility visibility) {
         .orElse(page);
   }
 
-  /** The first published patch of an open table that the token has not passed twice. */
+  /**
+   * The span of the first published patch of an open table whose second pass the token has not
+   * finished.
+   */
   private Optional<Span> nextOpenSpan(FeedToken token) {
     return visibility.table().load().patches().stream()
         .filter(span -> span.wasOpen() && span.to().isAfter(token.since()))
@@ -130,10 +157,12 @@ record FeedPatches(Visibility visibility) {
         .findFirst();
   }
 
+  /** The span whose second pass the token is in, if any. */
   private Optional<Span> patchInPass(FeedToken token) {
     return nextOpenSpan(token).filter(span -> isInPatch(token, span));
   }
 
+  /** Whether the token is in the second pass over this span. */
   private static boolean isInPatch(FeedToken token, Span span) {
     return token.lastChange().equals(span.to())
         && token.positions().values().stream().anyMatch(FeedPosition.endOf(span.to())::isAfter);

@@ -31,9 +31,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rows of a feed, as a region finds them in its directory. Pure.
+ * The rows that a feed watches, as one region finds them in its directory: their homes, slots and
+ * partitions. Pure.
  *
- * @param homes those of the rows; with residency by home, only within the region's domain
+ * @param region the region whose replicas serve the feed
+ * @param scope the consumer's choice of rows and order: a prefix, a domain, a shard, and homes to
+ * leave out
+ * @param place where the rows with the scope's prefix are stored
+ * @param homes the homes of the rows; with residency by home, only those within the region's domain
  */
 record FeedRows(
     Directory directory,
@@ -71,7 +76,11 @@ record FeedRows(
     return new FeedRows(directory, region, table, scope, place, homes);
   }
 
-  /** Refuses a feed without its domain, and one whose rows this region does not all hold. */
+  /**
+   * Refuses a feed that must name a residency domain and names none of the table's, or that names a
+   * domain needlessly. Also refuses if this region does not hold all the rows, and then names a
+   * region that does.
+   */
   Optional<Refusal> checkHeld() {
     Set<DomainName> domains = table.placement().homeDomains();
     boolean needsDomain = !domains.isEmpty() && place.partitionKey().isEmpty();
@@ -101,6 +110,7 @@ record FeedRows(
   }
 
   private boolean isHeldBy(Region other) {
+    // A feed within one partition key has exactly one home.
     return place.partitionKey().isPresent()
         ? directory.holds(table, homes.get(0).region(), other)
         : directory.holdsDomain(table, other)
@@ -147,7 +157,10 @@ record FeedRows(
                 .isEmpty());
   }
 
-  /** Whether rows have come from a home that the feed leaves out, after a home version. */
+  /**
+   * Whether rows have moved into the feed after this home version, from a home that the feed leaves
+   * out.
+   */
   boolean hasGainedRowsAfter(int version) {
     return homes.stream()
         .anyMatch(home ->
@@ -155,7 +168,7 @@ record FeedRows(
                 .anyMatch(left -> home.former().getOrDefault(left, 0) > version));
   }
 
-  /** The regions that may have written the rows, now or earlier. */
+  /** Whether a region may have written the rows: it is one of their present or former homes. */
   boolean mayBeWrittenBy(Region other) {
     return homes.stream()
         .anyMatch(home -> home.region().equals(other) || home.former().containsKey(other));

@@ -22,11 +22,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Turns the start of a feed into a token with a position for each region, and advances it. Pure.
+ * Opens, checks and advances the token of a feed. The token is the consumer's whole state, and has
+ * a position in the changes of each region. A feed must end if its consumer has read changes that
+ * were then lost with their region. So the token also lists the <b>safe</b> regions, whose loss
+ * would take away nothing that the consumer has read. Pure.
  */
 final class FeedTokens {
   private FeedTokens() {}
 
+  /**
+   * The token for the start of a request: the consumer's token, or a new one for a moment or for
+   * now. The result has a position for each region.
+   */
   static FeedToken open(FeedRows rows, FeedStart start, HlcTimestamp now) throws RefusedException {
     for (Region left : rows.scope().withoutHomes()) {
       if (rows.directory().region(left).isEmpty()) { // Its rows have other homes now.
@@ -47,15 +54,18 @@ final class FeedTokens {
   }
 
   /**
-   * The token after a page. A region is <b>safe</b> if its loss would take away nothing that the
-   * consumer has read. It is safe until the consumer gets one of its changes, and again once its
-   * failover or loss has turned out harmless.
+   * The token after a page. A region is safe until the consumer gets one of its changes, and again
+   * once its failover or loss has turned out harmless for the consumer.
+   *
+   * @throws RefusedException the consumer has read changes that were lost with a region
    */
   static FeedToken advance(FeedToken token, FeedRows rows, FeedMerge page) throws RefusedException {
     if (rows.isMultiMaster()) {
       return CopyTokens.advance(token, rows, page);
     }
     Directory directory = rows.directory();
+    // The regions whose failover or loss is known to have taken nothing from the consumer. For a
+    // failover, the heir's replicas have checked that while they read their parts.
     Set<Origin> checked = new HashSet<>();
     for (Region failed : rows.homeVersions().failovers().keySet()) { // By the heir's replicas.
       directory.region(failed).map(RegionEntry::origin).ifPresent(checked::add);
@@ -73,6 +83,10 @@ final class FeedTokens {
     return token.at(page.positions()).withSafeOrigins(safe);
   }
 
+  /**
+   * Refuses if the consumer may have read changes of a lost region after {@code keptUpTo}, the time
+   * up to which its changes have survived.
+   */
   private static void requireKept(FeedToken token, Departure loss, HlcTimestamp keptUpTo)
       throws RefusedException {
     FeedPosition read = token.positions().get(loss.origin());
@@ -97,6 +111,10 @@ final class FeedTokens {
     }
   }
 
+  /**
+   * Refuses a token that belongs to another feed, that is newer than this node's directory, or
+   * whose set of rows may have changed without a change in the feed.
+   */
   private static void check(FeedToken token, FeedRows rows, int scope) throws RefusedException {
     if (token.scope() != scope) {
       throw invalid("belongs to another cluster, prefix, domain, shard or order");
@@ -120,10 +138,13 @@ final class FeedTokens {
   }
 
   /**
-   * A region that the token lacks has joined since its last page. The directory does not say when,
-   * so the feed goes back for it as far as history safely reaches.
+   * Adds a position for each region that the token lacks. A new token starts all regions at the
+   * feed's start. Otherwise the region has joined since the token's last page. The directory does
+   * not say when, so its position is half of the history's window before the token's earliest
+   * position, but not before the feed's start.
    *
-   * @param hasSnapshot whether the consumer may have rows of these regions
+   * @param hasSnapshot whether the consumer has read a snapshot, and so may already have rows of
+   * the added regions. Those that may have written the rows are then not safe
    */
   private static FeedToken withAllRegions(FeedToken token, FeedRows rows, boolean hasSnapshot) {
     long marginMillis = rows.table().attributes().history().toMillis() / 2;

@@ -56,8 +56,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Answers the requests of feeds. Thread-safe; never blocks. No future that it returns completes
- * exceptionally.
+ * Answers the requests of feeds, without keeping state between them.
+ *
+ * <p>A request runs in <b>rounds</b>. A round asks one replica of each partition for its {@link
+ * FeedPart}, and merges the parts into a page. If the page has no change, another round follows
+ * after a short pause, until the request's time to wait is over.
+ *
+ * <p>A truncation, load or rewrite replaces a table by a successor under the same name. A token of
+ * the old table first gets that table's last changes ({@link ReplacedTable}). The feed then ends,
+ * or, if it follows replacements, gets the difference between the two tables ({@link Replacement})
+ * and continues in the successor.
+ *
+ * <p>Thread-safe; never blocks. No future that it returns completes exceptionally.
  *
  * @param region the region whose replicas it reads; normally the node's own
  * @param suspected the nodes that seem dead
@@ -72,10 +82,16 @@ public record Feeds(
     Supplier<List<NodeId>> suspected,
     HistoryThreads threads) {
 
-  /** A change can have two rows of 1 MiB, and a page has its first one in any case. */
+  /**
+   * The limit of a page, 1.5 MiB. A page has its first change in any case, and a change can have
+   * two rows of 1 MiB.
+   */
   private static final int PAGE_BYTES_MAX = 3 << 19;
 
-  /** A request that waits looks again this often: at first quickly, then at less cost. */
+  /**
+   * How many rounds of a waiting request are followed by the short pause. Later rounds take the
+   * long pause, which costs less.
+   */
   private static final int QUICK_ROUNDS = 10;
 
   private static final Executor QUICK = after(5);
@@ -94,9 +110,9 @@ public record Feeds(
   }
 
   /**
-   * The same for a consumer within this node. During a failover only the heir serves the feed, so
-   * it then reads the heir's replicas, as a client would after the refusal. The same goes for a
-   * page with a late write.
+   * Reads the next page for a consumer within this node, and turns to another region where a client
+   * would. During a failover only the heir serves the feed, so this then reads the heir's replicas.
+   * It also tries other regions if this region's history has a late write in the page.
    */
   public CompletableFuture<Outcome<FeedPage>> readHereOrAtHeir(FeedRequest request) {
     return read(request)
@@ -110,6 +126,8 @@ public record Feeds(
     } else if (!here.message().equals(RowHistory.LATE.message())) {
       return completedFuture(Outcome.refused(here));
     }
+    // After the failback, the directory no longer says which region was the heir. So try all
+    // regions that are not failed over.
     Directory directory = gateway.directory(); // After the failback, it names no heir.
     Iterator<Region> others =
         directory.regions().keySet().stream()
@@ -119,7 +137,10 @@ public record Feeds(
     return readInAny(others, request, here);
   }
 
-  /** Without a page, a refusal that may pass has the last word. */
+  /**
+   * Tries the regions in turn until one returns a page. If none does, the result is the last
+   * refusal that a retry may overcome, or else {@code last}.
+   */
   private CompletableFuture<Outcome<FeedPage>> readInAny(
       Iterator<Region> regions, FeedRequest request, Refusal last) {
     if (!regions.hasNext()) {
@@ -144,6 +165,12 @@ public record Feeds(
     return read(request, followsReplacements, request.start(), HlcTimestamp.MIN, end, 1);
   }
 
+  /**
+   * Runs rounds until one has changes, is refused, or must be the last, or until the time is over.
+   *
+   * @param closeUpTo the time of the last change that the previous round held back. The replicas
+   * are asked to advance their closed timestamps that far, so that the change becomes due
+   */
   private CompletableFuture<Outcome<FeedPage>> read(
       FeedRequest request,
       boolean follows,
@@ -167,13 +194,25 @@ public record Feeds(
         });
   }
 
-  /** A request ends at a replacement, because its caller has chosen the columns by its token. */
+  /**
+   * The result of a round.
+   *
+   * @param heldUpTo the time of the last change that waits for another partition; MIN if none does
+   * @param isLast whether the request must end even without changes. It ends at a replacement,
+   * because the caller has chosen the columns to show by the table of the request's token
+   */
   private record Round(FeedPage page, HlcTimestamp heldUpTo, boolean isLast) {
     Round(FeedPage page, HlcTimestamp heldUpTo) {
       this(page, heldUpTo, /* isLast= */ false);
     }
   }
 
+  /**
+   * Runs one round. The token is in the named table, in a table that was replaced under that name,
+   * or in the middle of a replacement.
+   *
+   * @param follows whether the feed continues past a replacement of its table
+   */
   private CompletableFuture<Outcome<Round>> readOnce(
       FeedRequest request, boolean follows, FeedStart start, HlcTimestamp closeUpTo) {
     try {
@@ -195,6 +234,7 @@ public record Feeds(
       FeedRows rows = locate(request, directory, replaced.map(ReplacedTable::table).orElse(named));
       FeedToken token = rows.patches().open(FeedTokens.open(rows, start, clock.now()));
       Optional<Replacement> replacement = Replacement.of(rows, token);
+      // The successor of the table that the token is leaving, if the feed may continue there.
       Optional<TableSpec> next =
           ReplacedTable.findNext(
                   directory, named, replacement.map(Replacement::old).orElse(rows).table())
@@ -204,6 +244,7 @@ public record Feeds(
             ? readReplacement(request, replacement.get(), token)
             : completedFuture(Outcome.refused(ReplacedTable.ENDED));
       }
+      // Read ordinary changes. Those of a replaced table lead to its successor, or end the feed.
       var round = readParts(request, rows, token, closeUpTo);
       return replaced.isEmpty()
           ? round
@@ -287,8 +328,10 @@ public record Feeds(
   }
 
   /**
-   * The leader comes first: it has the newest changes, and can close a time at once. The leaders of
-   * another region are unknown, and each call to a dead node there would wait for its timeout.
+   * The partition's replicas, in the order in which to ask them. The leader comes first: it has the
+   * newest changes, and can advance the closed timestamp at once. Then comes this node, and
+   * suspected nodes come last. That matters in another region: its leaders are unknown, and each
+   * call to a dead node there would wait for its timeout.
    */
   private List<NodeEntry> candidates(FeedRows rows, PartitionEntry partition) {
     Map<NodeId, NodeEntry> nodes = rows.directory().region(rows.region()).orElseThrow().nodes();
@@ -303,8 +346,9 @@ public record Feeds(
   }
 
   /**
-   * Each replica has its own history, so it is gone only if all say so. The loss in a failover is
-   * the same for all, so a dead replica does not delay that answer.
+   * Asks the replicas in turn until one returns its part. Each replica has its own history, so the
+   * history is gone only if all replicas say so. But changes that a failover has lost are lost for
+   * all replicas, so that refusal ends the search, and a dead replica does not delay it.
    */
   private CompletableFuture<Outcome<FeedPart>> ask(Iterator<NodeEntry> nodes, PartQuery query) {
     NodeEntry next = nodes.next();
@@ -317,6 +361,10 @@ public record Feeds(
                 : completedFuture(first));
   }
 
+  /**
+   * Chooses between a replica's refusal and the outcome from the remaining replicas. A part or a
+   * loss wins, and otherwise a refusal that is not permanent.
+   */
   private static Outcome<FeedPart> better(
       Outcome.Refused<FeedPart> first, Outcome<FeedPart> other) {
     return isFinal(other) || first.refusal().kind() == RefusalKind.NEVER ? other : first;
@@ -379,7 +427,16 @@ public record Feeds(
     return new Round(patches.date(token, page), merged.heldUpTo());
   }
 
-  /** Of an erased row, only a deletion shows. The key of an index entry has erased values. */
+  /**
+   * Decodes and decrypts a change for the consumer. Empty for three kinds of change that the feed
+   * hides:
+   * <ul>
+   * <li>A version without a readable document that is no deletion, as in a row of an erased
+   * subject. Of such a row, only a deletion shows.
+   * <li>An erasure in an internal table, because the key of an index entry has the erased values.
+   * <li>The deletion of an index entry that never existed; see {@code deletesNothing}.
+   * </ul>
+   */
   private Optional<RowChange> open(StoredChange change, HlcTimestamp time, FeedRows rows)
       throws FormatException, RefusedException {
     StoredKey key = change.key();
@@ -408,8 +465,9 @@ public record Feeds(
   }
 
   /**
-   * Whether a transaction has deleted an entry that it wrote itself. No version of a row has the
-   * values in that key, so no erasure finds them. An heir's deletion is different: a consumer may
+   * Whether a change deletes an index entry that did not exist before, because one transaction has
+   * written and deleted it. The feed hides this deletion: no version of a row has the values in
+   * that key, so no erasure would find them. An heir's deletion still shows, because a consumer may
    * have got the lost entry from another region.
    */
   private static boolean deletesNothing(StoredChange change) throws FormatException {
@@ -419,6 +477,7 @@ public record Feeds(
         && RecordCodec.decode(change.key(), after).cause().cause() != Cause.RE_HOME;
   }
 
+  /** The row's document, or that of its last sibling that has one. */
   private static Optional<Document> newestDocument(LocalRowReader.RowContent row) {
     return row.document()
         .or(() ->

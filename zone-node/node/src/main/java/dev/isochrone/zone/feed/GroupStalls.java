@@ -17,14 +17,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the consumer groups that stand still. It watches only groups whose positions this node
- * leads. Thread-safe.
+ * Finds the consumer groups of feeds that have stopped advancing, so that {@code status} can report
+ * them. A group stores a position for each of its shards in a table. The group is <b>dead</b> if
+ * its slowest position can't be continued, and <b>unattended</b> if that position just has not
+ * moved for long. A node watches only the groups whose rows of positions it leads. Thread-safe.
  */
 public final class GroupStalls {
-  /** Members commit about once a second, even without changes, and may hold a batch this long. */
+  /**
+   * After this time without progress, a group counts as unattended. Members commit about once a
+   * second, even without changes, but may hold a batch this long.
+   */
   private static final Duration UNMOVED_MAX = Duration.ofMinutes(5);
 
-  /** The position of a group's slowest shard, and when this node first saw it. */
+  /**
+   * The position of a group's slowest shard, and when this node first saw it.
+   *
+   * @param row where the shard is within the replacement of a table, in which its time stands still
+   */
   private record Seen(HlcTimestamp upTo, Optional<ReplacedRow> row, HlcTimestamp at) {}
 
   /** By the ids of the groups' tables. */
@@ -80,6 +89,7 @@ public final class GroupStalls {
     return Optional.empty();
   }
 
+  /** Whether a dropped table has a successor in which its feeds can continue. */
   private static boolean isContinued(Directory directory, TableSpec kept) {
     return directory
         .table(kept.undropped().name())

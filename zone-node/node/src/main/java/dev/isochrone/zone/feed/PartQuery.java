@@ -17,13 +17,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Asks a replica for its part of a page.
+ * Asks a replica for its part of a feed's page.
  *
- * @param layoutVersion that of the asking node; a replica with another one refuses
- * @param homeVersion likewise
+ * @param layoutVersion the version of the region's layout at the asking node; a replica with
+ * another version refuses
+ * @param homeVersion the home version at the asking node; a replica with another version refuses
  * @param token has a position for each region
- * @param limit for each region
- * @param closeUpTo changes of other partitions wait until this one has closed that time
+ * @param limit applies to each region's changes separately
+ * @param closeUpTo asks the partition to advance its closed timestamp if that is before this time,
+ * because changes of other partitions wait for it
  */
 public record PartQuery(
     int partition,
@@ -35,7 +37,10 @@ public record PartQuery(
     HlcTimestamp closeUpTo) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("query of a feed", 1);
 
-  /** Encodes the query. The replica's region stands for the domain. */
+  /**
+   * Encodes the query. The scope's residency domain is left out, because the replica's region
+   * implies it.
+   */
   public Bytes encode() {
     return FORMAT.encode(out -> {
       out.u32(partition)

@@ -17,9 +17,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A kept table that a truncation, load or rewrite has replaced. Its tokens get its last changes
- * under the name and the grants of its successor, and then the {@link Replacement} or {@code
- * HISTORY_GONE}. Pure.
+ * A table that a truncation, load or rewrite has replaced, and that is still kept as a dropped
+ * table. A feed whose token is in this table gets the table's last changes, under the name and the
+ * grants of its successor. After these, the feed continues with the {@link Replacement}, or ends
+ * with {@code HISTORY_GONE}. Pure.
  *
  * @param end the table has no later change
  */
@@ -29,7 +30,10 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
               "the token's table was dropped, or replaced by a load or rewrite that the feed can't follow")
           .refusal();
 
-  /** The table at which a feed starts, if the successor's readers may have its changes. */
+  /**
+   * The replaced table in which a feed's token or moment lies. Empty if the feed starts in the
+   * successor itself, or if the successor's readers may not read the replaced table.
+   */
   static Optional<ReplacedTable> find(Directory directory, TableSpec successor, FeedStart start)
       throws RefusedException {
     Predecessors predecessors = new Predecessors(directory, successor);
@@ -45,9 +49,12 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
   }
 
   /**
-   * The table that took the place of a kept one, if the feeds of {@code named} can go on with it.
-   * Lost moves prevent that: the versions of their rows begin anew, so consumers would ignore them
-   * as old.
+   * The table that took the place of {@code kept}, if a feed of {@code named} can continue there.
+   * That table must have directly replaced {@code kept}, have the same partition key, and have
+   * homes. It must also have kept the moved homes of the rows. Otherwise the versions of those rows
+   * begin anew, and consumers would ignore them as old.
+   *
+   * @param named the table that has the name now; it may be several replacements later
    */
   static Optional<TableSpec> findNext(Directory directory, TableSpec named, TableSpec kept) {
     Predecessors predecessors = new Predecessors(directory, named);
@@ -63,8 +70,9 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
   }
 
   /**
-   * Keeps a page before the time of the next table. After the last change, its token begins the
-   * replacement. That of a feed's first page never does, because clients rewind it.
+   * Adjusts a page of a replaced table, so that its time stays before the start of the next table.
+   * Once the consumer has the last change, the page's token points to the first row of the {@link
+   * Replacement}. The token of a feed's first page never does, because clients rewind that token.
    */
   static FeedPage leadTo(TableSpec next, FeedRows rows, FeedStart start, FeedPage page)
       throws RefusedException {
@@ -75,6 +83,8 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
     FeedToken token = FeedTokens.decode(page.token());
     if (page.changes().isEmpty() && start instanceof FeedStart.Token) {
       var first = new ReplacedRow(token.tableId(), new Slot(rows.slots().first()), Bytes.EMPTY);
+      // The regions that may write the rows stop being safe: the consumer is about to get their
+      // rows.
       token =
           new FeedToken(
                   next.id(), token.scope(), time, time, token.homeVersion(), token.positions())
@@ -97,7 +107,10 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
         page.served());
   }
 
-  /** Lets no page pass the end, and refuses the page after the last change. */
+  /**
+   * Adjusts a page of a feed that ends with this table: no page passes {@code end}, and the page
+   * after the last change is refused.
+   */
   Outcome<FeedPage> limit(FeedPage page) {
     if (end.isAfter(page.upTo())) {
       return Outcome.done(page);

@@ -41,9 +41,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The changes that lead from the rows of a replaced table to the first rows of its successor. They
- * let a feed continue past a truncation or rewrite. A key has the same slot in both tables, so a
- * page walks both in one partition.
+ * The difference between a replaced table and the first rows of its successor, as changes of a
+ * feed. It lets a feed continue past a truncation or rewrite. For example, after {@code TRUNCATE}
+ * each old row appears as a deletion, and after a rewrite each row appears with its old and new
+ * content. All these changes have the time of the replacement.
+ *
+ * <p>A key has the same slot in both tables, so a page walks both tables side by side in one
+ * partition. The replica runs {@link #read}, and the asking node runs {@code toPage}.
  *
  * @param from the first row of the page
  */
@@ -51,7 +55,10 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
   /** Bounds the work for a page that finds few rows of its feed. */
   private static final int KEYS_MAX = 32_768;
 
-  /** Empty if a token of these rows is not within their replacement. */
+  /**
+   * The replacement that the token is in the middle of, with {@code rows} as the successor. Empty
+   * if the token is in no replacement.
+   */
   static Optional<Replacement> of(FeedRows rows, FeedToken token) throws RefusedException {
     ReplacedRow from = token.replaced().orElse(null);
     if (from == null) {
@@ -72,7 +79,11 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
     return successor.layout().owner(from.slot());
   }
 
-  /** The next rows of both tables, by key and the old one first. Blocks on the disk. */
+  /**
+   * Reads the next rows of both tables, in the order of their keys, and for each key the old
+   * table's row first. Each row is packed into a {@link StoredChange} as its new version, without a
+   * real position. Blocks on the disk.
+   */
   FeedPart read(StoreSnapshot snapshot, RowHistory history, ChangeRun.Limit limit)
       throws RefusedException {
     Slot last = lastSlot();
@@ -100,6 +111,10 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
         : endingBefore(new Slot(last.number() + 1), Bytes.EMPTY, rows);
   }
 
+  /**
+   * The last slot that this page may read: the end of the partition's slot range that contains the
+   * first row, or the end of the feed's slots if that is earlier.
+   */
   private Slot lastSlot() {
     return new Slot(
         partition().slots().stream()
@@ -116,6 +131,7 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
     return new RowCursor(source, rest.intersect(rows.place().keys()), rows::contains);
   }
 
+  /** The cursor that stands at the smaller key, or both cursors if their keys are equal. */
   private static List<RowCursor> atLeastKey(RowCursor before, RowCursor after) {
     if (!before.hasKey() || !after.hasKey()) {
       return List.of(before.hasKey() ? before : after);
@@ -143,7 +159,10 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
         rows, new TreeMap<>(), Optional.of(new ReplacedRow(from.tableId(), slot, tuple)));
   }
 
-  /** Joins the rows that {@link #read} has found. An old row without a new one is deleted. */
+  /**
+   * Makes a page of the rows that {@link #read} has found, by pairing the old and the new row of
+   * each key. An old row without a new row becomes a deletion.
+   */
   FeedPage toPage(FeedPart part, FeedToken token, LocalNode node)
       throws FormatException, RefusedException {
     Map<Key, RowChange> changes = new LinkedHashMap<>();

@@ -46,7 +46,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Reads one replica's part of a page, once. Blocks on the disk.
+ * Reads one replica's part of a feed's page from its history. An instance serves one query. Blocks
+ * on the disk.
+ *
+ * <p>The changes of each region are searched separately. A change is <b>due</b> once no earlier
+ * change of its region can still arrive. That depends on the region's role:
  *
  * <pre>
  *   a region that            its changes are due up to           the token then follows
@@ -56,9 +60,12 @@ import java.util.TreeSet;
  *   was removed              the end: they are all here          this region's frontier
  * </pre>
  *
- * The regions of rows that move also wait for the old home, and by transaction all wait for all.
- * All wait for removed regions. The changes of a multi-master table are those of this region's
- * copy.
+ * <p>Three more rules hold changes back. While rows move, the changes at their new home wait for
+ * the old home. In the order by transaction, every region waits for all others. And every region
+ * waits until the changes of removed regions have been returned.
+ *
+ * <p>A multi-master table is simpler: its feed has the changes of this region's copy, in the order
+ * of their arrival.
  */
 final class ReplicaFeed {
   static final Refusal UNSETTLED =
@@ -78,7 +85,10 @@ final class ReplicaFeed {
   /** The regions whose changes may still arrive. */
   private final Set<Region> writers = new HashSet<>();
 
-  /** For some regions: their later changes may follow a version that has not arrived. */
+  /**
+   * For some regions, the time after which their changes are held back, because they may follow a
+   * version of another region that has not arrived.
+   */
   private final Map<Region, HlcTimestamp> waitsAfter = new HashMap<>();
 
   private final List<StoredChange> changes = new ArrayList<>();
@@ -120,6 +130,10 @@ final class ReplicaFeed {
     }
   }
 
+  /**
+   * Refuses unless the replica can read both the old table and its successor as of the time of the
+   * replacement.
+   */
   private void requireBothTables(Replacement replacement) throws RefusedException {
     FeedRows old = replacement.old();
     Optional<Refusal> refusal =
@@ -158,8 +172,9 @@ final class ReplicaFeed {
   }
 
   /**
-   * The reach says that the copy had the versions of all regions up to its frontier when the log
-   * was at {@code seen}.
+   * Searches the changes of this region's copy of a multi-master table. The fields of the returned
+   * reach have a special meaning: when the log was at the time {@code seen}, the copy had the
+   * versions of all regions up to {@code frontier}.
    */
   private Reach searchCopy() throws RefusedException {
     HlcTimestamp closed = metadata.time().closed();
@@ -174,14 +189,18 @@ final class ReplicaFeed {
   }
 
   /**
-   * A token gets a position for a removed region only if it needs one, because nodes of 0.3.0
-   * refuse such a token. Until then, the consumer has that region's changes as far as any other's.
+   * Searches the changes of a region that has left the cluster. Returns empty if the token has no
+   * position for that region and needs none, because there is no change to return. Needless
+   * positions are avoided, because nodes of 0.3.0 refuse a token with a position for a removed
+   * region. Without one, the consumer has that region's changes up to its position in this region's
+   * changes.
    */
   private Optional<Reach> searchRemoved(Departure removal) throws RefusedException {
     Origin origin = removal.origin();
     FeedPosition known = query.token().positions().get(origin);
     FeedPosition after = known == null ? position(rows.region()) : known;
-    // Relays bring versions of a lost region that are beyond its frontier.
+    // The surviving regions relay a lost region's versions to each other, so these can be later
+    // than that region's frontier.
     HlcTimestamp last =
         rows.patches()
             .lastShown()
@@ -198,6 +217,12 @@ final class ReplicaFeed {
                 found.seen().max(FeedPosition.endOf(now))));
   }
 
+  /**
+   * Refuses for now if the replica may lack changes or rows, or disagrees with the directory. That
+   * is the case after a start or a loss of its log, in a split or merge, while the directory is
+   * older than the log's freeze, while the last changes of a removed region are missing, and if the
+   * table is dropped.
+   */
   private void requireSettled(PartitionMetadata state) throws RefusedException {
     List<SlotRange> slots = rows.layout().partition(query.partition()).slots();
     if (replica.isInDoubt()
@@ -213,8 +238,12 @@ final class ReplicaFeed {
   }
 
   /**
-   * Until a failed region has delivered its last writes, only its heir knows which of them count.
-   * The consumer must not have read others, unless it only listens for notifications.
+   * Checks a feed during a failover. Until the failed region has delivered its last writes, only
+   * its heir knows which of them count. So any other region refuses, and names the heir.
+   *
+   * <p>The heir ends the feed if the token is from before the failover, and the consumer may have
+   * read changes of the failed region that the heir lacks. A consumer that only listens for
+   * notifications may continue.
    */
   private void requireNothingLost() throws RefusedException {
     SortedSet<Region> heirs = new TreeSet<>();
@@ -250,6 +279,7 @@ final class ReplicaFeed {
     return refusal.code() == RefusalCode.HISTORY_GONE && refusal.message().contains(READ_FURTHER);
   }
 
+  /** Fills {@code writers} and {@code waitsAfter}. */
   private void findWriters() {
     Ownership ownership = new Ownership(rows.region(), rows.directory(), metadata);
     writers.add(rows.region()); // Its prepared transactions write even after the rows have left.
@@ -265,14 +295,20 @@ final class ReplicaFeed {
     }
   }
 
+  /**
+   * Holds back the changes of a home and of its former homes while earlier versions of the same
+   * rows may still be on their way, so that each row's changes come in order.
+   */
   private void waitForEarlierVersions(Home home, Collection<Region> writersOfHome) {
     Set<Region> homes = Sets.union(Set.of(home.region()), home.former().keySet());
     for (Region writer : writersOfHome) {
       if (!writer.equals(home.region())) {
         waitAfter(frontier(writer), homes);
       }
-      // The consumer may have an heir's version from elsewhere. Only that shows here which
-      // versions of the failed home came too late.
+      // The consumer has read this writer further than this replica has, so it may have got an
+      // heir's version in another region. Only when that version arrives here does the replica know
+      // which versions of the failed home came too late. Until then, hold back all changes of the
+      // other homes.
       if (readUpTo(writer).isAfter(frontier(writer).max(query.token().since()))) {
         waitAfter(HlcTimestamp.MIN, Sets.difference(homes, Set.of(writer)));
       }
@@ -285,7 +321,7 @@ final class ReplicaFeed {
     }
   }
 
-  /** The consumer has no later change of the region. */
+  /** An upper bound for the times of this region's changes that the consumer has read. */
   private HlcTimestamp readUpTo(Region region) {
     return position(region).time().min(query.token().lastChange());
   }
@@ -298,7 +334,11 @@ final class ReplicaFeed {
     regions.forEach(region -> waitsAfter.merge(region, time, HlcTimestamp::min));
   }
 
-  /** Adds the next changes of a region. */
+  /**
+   * Adds the next changes of a region, as the table in the class comment says. The search ends at
+   * {@code last}. If it finds everything up to there, the part covers the region up to {@code
+   * bound}, which may be later.
+   */
   private Reach search(RegionEntry entry) throws RefusedException {
     Region region = entry.region();
     HlcTimestamp frontier = frontier(region);
@@ -331,7 +371,11 @@ final class ReplicaFeed {
         hasMore ? found.run().upTo() : FeedPosition.endOf(bound), frontier, found.seen());
   }
 
-  /** Adds the changes that a {@link ChangeSearch} finds. */
+  /**
+   * Adds the changes that a {@link ChangeSearch} finds.
+   *
+   * @param needsHistory whether to refuse if the table's history begins later than {@code after}
+   */
   private ChangeSearch.Found find(
       Origin origin,
       FeedPosition after,
@@ -360,8 +404,12 @@ final class ReplicaFeed {
   }
 
   /**
-   * The time up to which the replica has all changes of a region, in the feed's order. A region
-   * that has restarted may bring earlier changes back, until its peers have confirmed its disks.
+   * The time up to which the replica has all changes of a region. The order by region compares
+   * stamps, and uses closed timestamps. The order by transaction compares commit times, and uses
+   * resolved timestamps.
+   *
+   * <p>A region that has restarted may bring earlier changes back, so its frontier is held back
+   * until its peers have confirmed its disks.
    */
   private HlcTimestamp frontier(Origin origin) {
     boolean isByStamp = query.scope().order() == FeedOrder.REGION;
@@ -380,9 +428,11 @@ final class ReplicaFeed {
     return frontier(originOf(region));
   }
 
+  /** Refuses if the table's history no longer, or not yet, reaches back to this position. */
   private void requireHistory(FeedPosition after) throws RefusedException {
     boolean isCopying = replica.store().history().isCopying(rows.table().id());
-    // Replicas keep history past its window while a region is away, and listeners may use that.
+    // Replicas keep history past its window while a region is away. Listeners for notifications may
+    // read that part too.
     HlcTimestamp floor =
         NotificationRows.isQueue(rows.table())
             ? replica.store().history().floor(rows.table().id())

@@ -16,8 +16,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Gives the changes of a page the columns of their tables. Only in a {@link Replacement} are those
- * two tables, and rows that look the same in both are left out.
+ * Translates the documents in a feed's page from their stored fields to the SQL columns of their
+ * table. In a {@link Replacement}, the old and the new rows belong to two tables, each with its own
+ * columns. Rows that look the same in both are then left out.
+ *
+ * @param before translates the old rows
+ * @param after translates the new rows
  */
 public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacement) {
 
@@ -48,7 +52,10 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
         request.waitMax());
   }
 
-  /** Only a reader of stored documents, such as a backup, gets the chunks of large values. */
+  /**
+   * Translates a page. Leaves out the chunks of large values, unless the consumer reads stored
+   * documents, as a backup does.
+   */
   public Outcome<FeedPage> show(FeedPage page) {
     List<RowChange> changes =
         after.isByColumn() ? after.withoutChunks(page.changes(), RowChange::key) : page.changes();

@@ -187,7 +187,10 @@ public final class Gateway {
     return Refusal.notLeader(localRegion(), leader(partition).map(NodeEntry::client));
   }
 
-  /** The same for a server that calls the address in the refusal. */
+  /**
+   * Redirects another server to the leader of a partition: the refusal has the leader's internal
+   * address.
+   */
   public Refusal notLeaderForServers(int partition) {
     return Refusal.notLeader(localRegion(), leader(partition).map(NodeEntry::internal));
   }

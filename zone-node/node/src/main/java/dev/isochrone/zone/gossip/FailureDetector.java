@@ -19,22 +19,27 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * One node's part of SWIM (Das, Gupta and Motivala, 2002). It has no clock, thread or socket: a
- * driver calls {@link #tick} twice a second, and delivers the probes and their answers. Not
- * thread-safe.
+ * Finds out which nodes have probably failed: one node's part of SWIM (Das, Gupta and Motivala,
+ * 2002). The node probes its peers in turn. If a peer does not answer, the node asks other peers,
+ * the <b>helpers</b>, to probe it too. If that fails, the peer becomes <b>suspected</b>. Suspicions
+ * and their refutations travel as {@link Rumour}s on the probes and their answers.
+ *
+ * <p>The class has no clock, thread or socket: a driver calls {@link #tick} twice a second, and
+ * delivers the probes and their answers. Not thread-safe.
  *
  * <pre>
  * state of a peer   event                              effect
  * alive             its turn                           probe it
  * probed            an answer, also through a helper   alive
- * probed            a tick                             probe it again, and ask three helpers to
+ * probed            a tick                             probe it again, also through three helpers
  * probed            the sixth tick                     suspected; spread that
  * suspected         a rumour of a later incarnation    alive
  * </pre>
  *
- * <p>Time is counted in ticks, so a node that was paused suspects no other. A node probes only its
- * successor on each of six rings, as in Rapid (Suresh et al., 2018), so it keeps few connections,
- * and each node has about six watchers.
+ * <p>Time is counted in ticks, so a node that was paused suspects no other. A <b>ring</b> orders
+ * all nodes by a hash of their names. A node probes only its successor on each of six different
+ * rings, as in Rapid (Suresh et al., 2018). So it keeps few connections, and about six nodes watch
+ * each node.
  */
 public final class FailureDetector {
   public static final Duration TICK = Duration.ofMillis(500);
@@ -46,12 +51,18 @@ public final class FailureDetector {
   /** Asks {@code to} whether {@code target} is alive; they are equal in a direct probe. */
   public record Probe(NodeId to, NodeId target, List<Rumour> rumours) {}
 
-  /** A probe without an answer so far. A refutation meanwhile makes its suspicion void. */
+  /**
+   * A probe without an answer so far.
+   *
+   * @param suspicion the rumour to spread if no answer comes. It names the target's incarnation at
+   * the time of the probe, so a refutation meanwhile makes it void
+   */
   private record Unanswered(int ticks, Rumour suspicion) {}
 
   private final NodeId self;
   private final Rumours rumours;
   private final Map<NodeId, Unanswered> unanswered = new TreeMap<>();
+  /** The nodes that are still to be probed in this round, one in each tick. */
   private final Deque<NodeId> round = new ArrayDeque<>();
   private Set<NodeId> members = Set.of();
 
@@ -59,6 +70,7 @@ public final class FailureDetector {
   private List<List<NodeId>> rings = List.of();
 
   private int rounds;
+  /** Rotates the choice of helpers. */
   private int helped;
 
   public FailureDetector(NodeId self) {
@@ -77,7 +89,7 @@ public final class FailureDetector {
     }
   }
 
-  /** In the order of their names. */
+  /** The suspected nodes, in the order of their names. */
   public List<NodeId> suspected() {
     return rumours.suspected();
   }
@@ -109,7 +121,9 @@ public final class FailureDetector {
   }
 
   /**
-   * Returns the probe that must be answered before this one is; empty if this node is the target.
+   * Takes a probe from another node. If this node is asked as a helper, returns the probe to send
+   * to the target; the received probe succeeds only if that one does. Empty if this node is the
+   * target.
    */
   public Optional<Probe> onProbe(Probe received) {
     received.rumours().forEach(rumours::hear);
@@ -133,7 +147,10 @@ public final class FailureDetector {
     return new Probe(to, target, rumours.forMessageTo(to));
   }
 
-  /** A round also has one suspected node, or the halves of a healed partition would never meet. */
+  /**
+   * The next node to probe. A round has all neighbours, and also one suspected node. Otherwise the
+   * two sides of a network partition would never probe each other again after it has healed.
+   */
   private Optional<NodeId> nextTarget() {
     if (round.isEmpty()) {
       round.addAll(neighbours());

@@ -3,9 +3,10 @@ package dev.isochrone.zone.gossip;
 import dev.isochrone.model.NodeId;
 
 /**
- * What is said of a node.
+ * A claim that a node is alive or suspected, as gossip spreads it.
  *
- * @param incarnation only the node itself raises it, to refute a suspicion
+ * @param incarnation orders the rumours about one node. Only the node itself raises it, to refute a
+ * suspicion
  */
 public record Rumour(NodeId node, long incarnation, boolean isSuspected) {
   /** A later incarnation wins; within one, a suspicion does. */

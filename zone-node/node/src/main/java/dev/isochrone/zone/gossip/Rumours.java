@@ -12,7 +12,9 @@ import java.util.TreeMap;
 
 /** The newest rumour of each node, and which of them the next message carries. Not thread-safe. */
 final class Rumours {
-  /** So a message has the same size in any cluster. */
+  /**
+   * The maximum number of rumours in a message, so that its size does not grow with the cluster.
+   */
   private static final int PER_MESSAGE_MAX = 16;
 
   /** A node passes a rumour on this often for each doubling of the cluster. */
@@ -21,7 +23,9 @@ final class Rumours {
   private final NodeId self;
   private final SortedMap<NodeId, Rumour> newest = new TreeMap<>();
   private final Map<NodeId, Integer> sendsLeft = new TreeMap<>();
+  /** In how many messages this node passes a new rumour on. */
   private int sends = 1;
+  /** Rotates through the suspected nodes, one of which each message repeats. */
   private int reminders;
 
   Rumours(NodeId self) {
@@ -51,7 +55,10 @@ final class Rumours {
         .map(known -> new Rumour(node, known.incarnation(), /* isSuspected= */ true));
   }
 
-  /** Takes a rumour. One that is outdated makes this node spread what it knows again. */
+  /**
+   * Takes a rumour, and spreads it if it is news. This node refutes a suspicion of itself by
+   * raising its incarnation. An outdated rumour makes this node spread the newer one again.
+   */
   void hear(Rumour heard) {
     Rumour known = newest.get(heard.node());
     if (known == null || heard.equals(known)) {
@@ -67,8 +74,13 @@ final class Rumours {
   }
 
   /**
-   * The rumours for a message: a suspicion of the receiver, so that it can refute it; the freshest
-   * ones; and one standing suspicion, for a node that has missed it or its refutation.
+   * Chooses the rumours for a message, and counts them as sent:
+   * <ul>
+   * <li>a suspicion of the receiver, so that the receiver can refute it;
+   * <li>the rumours that were sent least often;
+   * <li>one of the present suspicions, in turn, in case the receiver has missed it, or this node
+   * has missed its refutation.
+   * </ul>
    */
   List<Rumour> forMessageTo(NodeId receiver) {
     Set<NodeId> subjects = new LinkedHashSet<>();

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * The link of a node that has joined controllers.
+ * The connection of a node to the controllers whose cluster it has joined.
  *
  * @param level the format level that the node has adopted
  * @param reports sends a report if the controllers have accepted the node's disk

@@ -23,11 +23,12 @@ public interface ControllerLink extends ServersService.Controllers {
   ControllerLink NONE = new NoControllers();
 
   /**
-   * What a node reports.
+   * What a node regularly reports to its controllers.
    *
    * @param logs by partition, the last entry that is committed and on the node's disk
-   * @param answering the nodes that answer it as members of the groups that it leads
-   * @param logsMax how many logs its heap has room for
+   * @param answering the other nodes that this node knows to be running, for example the followers
+   * that answer in the groups that it leads
+   * @param logsMax how many logs the node's heap has room for
    */
   record Report(SortedMap<Integer, LogPosition> logs, Set<NodeId> answering, long logsMax) {}
 
@@ -47,15 +48,22 @@ public interface ControllerLink extends ServersService.Controllers {
   /** Runs a task after each newer directory. The task must not block. */
   void onChange(Runnable task);
 
-  /** What servers may write; {@link FormatLevel#UNKNOWN} until a controller has said it. */
+  /**
+   * The format level up to which servers may write; {@link FormatLevel#UNKNOWN} until a controller
+   * has named it.
+   */
   int formatLevel();
 
   /**
-   * Refuses writes and strong reads of this home version if a failover may have taken their rows.
+   * Checks the node's region lease. Refuses a write or strong read that was routed at this home
+   * version if a failover may have given its row to another region.
    */
   Optional<Refusal> checkLease(int homeVersion);
 
-  /** Says why clients should use another node: this one has lacked its region lease for long. */
+  /**
+   * Refuses if clients should use another node, because this node has been without its region lease
+   * for long.
+   */
   Optional<Refusal> checkInService();
 
   /** Tells the controllers that the node runs, and how far its logs reach. */

@@ -84,8 +84,8 @@ public final class Permissions {
   }
 
   /**
-   * Declares a change that rescues a node whose disk fails. No other node can serve it, so it does
-   * not depend on the audit log.
+   * Declares a change that rescues a node whose disk fails. No other node can serve such a call, so
+   * it runs even if the audit log can't be written.
    */
   public <Q> void rescue(MethodDescriptor<Q, ?> method, Function<Q, Demand> demand) {
     needs(method, demand);

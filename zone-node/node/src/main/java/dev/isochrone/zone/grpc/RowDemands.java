@@ -51,15 +51,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What requests for tables and rows need from their callers. A part of a request that can't be read
- * needs a grant without a condition on that part; the service then refuses the request.
+ * Translates requests for tables and rows into {@link Demand}s, which access control checks before
+ * the request is served. A demand has the actions that the caller needs, and a {@link Target}: the
+ * table, its residency domain, and the homes of the rows. Grants can have conditions on these. For
+ * example, a conditional put of a row in eu-west demands {@code read} and {@code write} on that
+ * table with the home eu-west.
+ *
+ * <p>This class refuses nothing. If a part of a request is invalid, such as a key, the demand is so
+ * wide that only a grant without a condition on that part meets it. The service then refuses the
+ * request.
  *
  * @param clock tells recent moments from those that need the action {@code history}
  */
 public record RowDemands(Directory directory, PhysicalClock clock) {
   /**
-   * The past that every reader may see. Further reads at the moment of a snapshot need it, and a
-   * transaction can read as far back.
+   * How far back a caller may read without the action {@code history}. Further reads at the moment
+   * of a snapshot need that, and a transaction can read as far back.
    */
   private static final Duration RECENT = Duration.ofMinutes(5);
 
@@ -81,7 +88,7 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(READ_AND_HISTORY, AuditLevel.ALL, list.getTable(), List.of(list.getKey()));
   }
 
-  /** The same request for a moment of the past. */
+  /** Turns the demand of a read of the present into that of the same read as of a moment. */
   public Demand asOf(Demand present, HlcTimestamp moment) {
     boolean isRecent = moment.millis() >= clock.millis() - RECENT.toMillis();
     return new Demand(
@@ -105,7 +112,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(READ_AND_WRITE, AuditLevel.WRITES, merge.getTable(), List.of(merge.getKey()));
   }
 
-  /** In a table of SQL a patch is a merge, whose constraints tell of the row's other columns. */
+  /**
+   * In a table of SQL, a patch also needs {@code read}: it runs as a merge, and a violated
+   * constraint can reveal the row's other columns.
+   */
   public Demand patch(PatchRequest patch) {
     boolean isMerge =
         name(patch.getTable())
@@ -161,12 +171,18 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(DELETE, AuditLevel.WRITES, delete.getTable(), List.of(delete.getKey()));
   }
 
-  /** A failed condition returns the row. */
+  /**
+   * Whether a write also needs {@code read}. That holds for any condition, because a failed
+   * condition returns the row.
+   */
   private static boolean reads(Condition condition) {
     return condition.getIsCase() != Condition.IsCase.IS_NOT_SET;
   }
 
-  /** A scan within one partition key has one home; any other one has all homes of its table. */
+  /**
+   * A scan within one partition key concerns only that key's home. Any other scan concerns all
+   * homes of its table, or of the domain that it names.
+   */
   public Demand scan(ScanRequest scan) {
     var parsed = valueOf(ScanWire.fromProto(scan, () -> "scan"));
     Target target =
@@ -175,7 +191,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return parsed.flatMap(request -> request.moment()).map(at -> asOf(present, at)).orElse(present);
   }
 
-  /** A feed shows replaced rows, however recent. */
+  /**
+   * A feed always needs {@code history}, however recent its start, because it shows replaced
+   * versions of rows.
+   */
   public Demand feed(ReadFeedRequest feed) {
     var range =
         valueOf(FeedWire.fromProto(feed, () -> "feed")).map(request -> request.scope().range());
@@ -228,8 +247,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   }
 
   /**
-   * All rows of the table with this name and id. If this node knows another table of that name, the
-   * table is unknown, because its residency and homes may differ. Loads change neither.
+   * All rows of the table with this name, for a request that also names the table's id. If this
+   * node knows another table under that name, the target is an unknown table, because residency and
+   * homes may differ. An id that the table had before a load still counts, because loads change
+   * neither.
    */
   public Target tableIfCurrent(String name, int id) {
     Optional<TableName> parsed = name(name);
@@ -239,8 +260,8 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   }
 
   /**
-   * The same, or all rows of the dropped table with this id and either of its names. Grants apply
-   * to the name that it had.
+   * Like {@code tableIfCurrent}, but also finds a dropped table with this id, under its former name
+   * or the name by which it is kept. Grants apply to its former name.
    */
   public Target tableOrDropped(String name, int id) {
     return directory
@@ -258,6 +279,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return Target.of(table, () -> directory.homes(ownerOf(table))).with(statusOf(table));
   }
 
+  /**
+   * Marks a table with row security as {@code UNFILTERED}, because these requests don't pass
+   * through its policies.
+   */
   private Target.Status statusOf(TableSpec table) {
     // Indexes and the hidden tables of loads count as their table.
     boolean isGuarded =
@@ -270,7 +295,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return isGuarded ? Target.Status.UNFILTERED : Target.Status.ORDINARY;
   }
 
-  /** The table whose grants apply. */
+  /**
+   * The table whose grants apply: the owner of an internal table such as an index, otherwise the
+   * table itself.
+   */
   public TableSpec ownerOf(TableSpec table) {
     return table.attributes().links().owner().flatMap(directory::table).orElse(table);
   }
@@ -286,7 +314,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
                 .collect(Collectors.toSet()));
   }
 
-  /** All rows of a table that is to be created. The controllers assign its id and versions. */
+  /**
+   * All rows of a table that is to be created. The controllers assign its id and versions, so
+   * placeholders stand in for them here.
+   */
   public Target newTable(Table definition) {
     Table complete =
         definition.toBuilder()
@@ -328,7 +359,7 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     if (table.isEmpty()) {
       return Target.ofUnknown(name.get());
     }
-    // An entry of an index can tell of a row with any home.
+    // An index counts as all rows of its table, because an entry can reveal a row with any home.
     return table.get().attributes().links().owner().isPresent()
         ? table(table.get())
         : Target.of(table.get(), () -> homes.apply(table.get())).with(statusOf(table.get()));

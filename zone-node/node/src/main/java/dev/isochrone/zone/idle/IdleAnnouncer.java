@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Makes the idle notices of the partitions that this node leads. Thread-safe; never blocks.
+ * Makes the {@link IdleNotice}s of the partitions that this node leads. Thread-safe; never blocks.
  *
- * <p>A notice is a strong read of the time of the last change. The order of the steps makes it
- * true: read the clock, confirm the leadership, then read that time. No other leader can have
- * acknowledged a write before the clock was read, and this one notes a change before it answers.
+ * <p>A notice is a strong read of the time of a partition's last change. The order of the steps
+ * makes it true: read the clock, confirm the leadership, and then read the time of the last change.
+ * No newer leader can have acknowledged a write before the clock was read, and this leader notes a
+ * change before it acknowledges it.
  *
  * @param interval the time between two calls of {@link #announce}
  * @param notices takes one notice per Raft log, on any thread; must not block
@@ -40,11 +41,18 @@ public record IdleAnnouncer(
     }
   }
 
-  /** Each write closes its own time, so a busy partition needs no notices. */
+  /**
+   * Whether the partition has had no change for half an interval. A busy partition needs no
+   * notices, because each write advances its closed timestamp.
+   */
   private boolean isIdle(PartitionReplica replica, HlcTimestamp now) {
     return now.millis() - replica.lastChange().millis() >= interval.toMillis() / 2;
   }
 
+  /**
+   * Confirms the leadership once for all partitions of a log, through the first of them, and then
+   * sends their notice.
+   */
   private void announce(GroupId log, List<PartitionReplica> sharing, HlcTimestamp until) {
     var _ =
         sharing
@@ -63,8 +71,9 @@ public record IdleAnnouncer(
     SortedMap<Integer, HlcTimestamp> since = new TreeMap<>();
     for (PartitionReplica replica : sharing) {
       PartitionMetadata metadata = replica.metadata();
-      // The confirmation says nothing about a partition that has left for another log meanwhile,
-      // nor about a child that may have begun before this leader has applied the split.
+      // Leave out a partition that has left for another log meanwhile, because the confirmation
+      // does not cover it. Also leave out one that is about to give slots away: the other partition
+      // may have begun to write them before this leader has applied the split.
       if (replica.isLeader()
           && replica.groupId().equals(log)
           && hasAllWrites(metadata)
@@ -78,7 +87,10 @@ public record IdleAnnouncer(
     }
   }
 
-  /** The rows of a frozen partition may have a new home that writes them. */
+  /**
+   * Whether the partition has begun, and its region is not departing. The rows of a departing
+   * region may already have a new home that writes them.
+   */
   private static boolean hasAllWrites(PartitionMetadata metadata) {
     return metadata.identity().isPresent() && !metadata.isDeparting();
   }

@@ -7,9 +7,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A leader's statement about partitions of its region: each write that was acknowledged before
- * {@code until} has a time at or below its partition's {@code since}. Unlike a closed timestamp, it
- * promises nothing about later writes, so the next leader need not know it.
+ * A leader's statement that partitions of its region have been idle: each write that was
+ * acknowledged before {@code until} has a time at or below its partition's {@code since}. A replica
+ * that has all writes up to {@code since} may therefore compute its staleness from {@code until}.
+ *
+ * <p>Unlike a closed timestamp, a notice promises nothing about later writes, so the next leader
+ * need not know it.
  *
  * @param since the time of the last change, by partition
  */
@@ -19,14 +22,20 @@ public record IdleNotice(
     since = Collections.unmodifiableSortedMap(new TreeMap<>(since));
   }
 
-  /** What two notices of a region say together. */
+  /**
+   * Joins two notices of a region into one that both imply: it has the earlier {@code until}, and
+   * each partition's later {@code since}.
+   */
   IdleNotice join(IdleNotice other) {
     SortedMap<Integer, HlcTimestamp> both = new TreeMap<>(since);
     other.since.forEach((partition, time) -> both.merge(partition, time, HlcTimestamp::max));
     return new IdleNotice(origin, until.min(other.until), both);
   }
 
-  /** All times of last changes up to this one are equally useful to replicas. */
+  /**
+   * The time before which the exact {@code since} does not matter, so that messages can leave it
+   * out. A replica uses a notice only if its closed timestamp is later than this anyway.
+   */
   public HlcTimestamp longAgo() {
     return HlcTimestamp.of(Math.max(0, until.millis() - IdlePeriods.BRIDGE_MAX.toMillis()), 0);
   }

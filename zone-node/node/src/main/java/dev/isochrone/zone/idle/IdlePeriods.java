@@ -7,13 +7,19 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The periods without writes that this node has heard of: the last two of each partition in the
- * cluster. Thread-safe; never blocks.
+ * The periods without writes that this node knows from {@link IdleNotice}s: the last two of each
+ * partition in the cluster. They let a read state a lower staleness than its replica's closed
+ * timestamp alone would. For example, a partition was idle from 10:00:00.0 until 10:00:01.4, and a
+ * replica has its writes up to 10:00:00.9. That replica then has all writes that were acknowledged
+ * before 10:00:01.4.
+ *
+ * <p>Thread-safe; never blocks.
  */
 public final class IdlePeriods {
   /**
-   * Notices only bridge the time between two closed timestamps. A replica that has received none
-   * for this long states their age, as the lag figures do, because its link or log has stopped.
+   * How far a notice may extend a closed timestamp. Notices only bridge the time between two closed
+   * timestamps. If a replica has received none for this long, its link or log has stopped, and its
+   * reads must show that, as the lag figures do.
    */
   static final Duration BRIDGE_MAX = Duration.ofSeconds(2);
 
@@ -27,7 +33,10 @@ public final class IdlePeriods {
     }
   }
 
-  /** The former period serves replicas that the write between the two has not reached yet. */
+  /**
+   * A partition's last two idle periods. The former one serves replicas that have not received the
+   * write between the two yet.
+   */
   private record Recent(Period former, Period latest) {
     Recent with(Period next) {
       if (!next.until().isAfter(latest.until())) {
@@ -56,7 +65,8 @@ public final class IdlePeriods {
   }
 
   /**
-   * The time before which a replica has all acknowledged writes of a partition.
+   * Extends a closed timestamp by the idle periods that follow it. Returns the time before which
+   * the replica has all acknowledged writes of the partition.
    *
    * @param closed the partition's closed timestamp that the replica has applied
    */

@@ -14,6 +14,11 @@ import java.util.TreeMap;
  * all regions down. In a large cluster, direct notices from every leader to every node would be too
  * many. Thread-safe; never blocks.
  *
+ * <p>A round begins when the root sends a POLL down the tree. Each node then makes its own notices,
+ * and for a few milliseconds <b>gathers</b> them and those of its children into one. It sends that
+ * notice UP to its parent. The root sends the region's notice ACROSS to the other roots. Each root
+ * passes the notices that it has down its tree.
+ *
  * <pre>
  *   message   from              to            the receiver
  *   POLL      parent            child         as for DOWN; it also announces, and gathers for a while
@@ -23,7 +28,10 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class NoticeRelay {
-  /** Enough to confirm a leader across zones. */
+  /**
+   * How long a leaf gathers: enough to confirm a leader across zones. Each level above waits
+   * longer, for its children.
+   */
   private static final Duration GATHER = Duration.ofMillis(12);
 
   private static final Duration GATHER_PER_LEVEL = Duration.ofMillis(5);
@@ -63,6 +71,7 @@ public final class NoticeRelay {
 
   @GuardedBy("this") private Optional<IdleNotice> gathered = Optional.empty();
 
+  /** On a root: the newest notice of each region that has not been passed down yet. */
   @GuardedBy("this") private final SortedMap<Origin, IdleNotice> unsent = new TreeMap<>();
 
   public NoticeRelay(NodeId self, Node node) {
@@ -75,7 +84,10 @@ public final class NoticeRelay {
     passUnsent(Kind.POLL);
   }
 
-  /** Call it between two polls, so that notices wait less at the root. */
+  /**
+   * Passes the waiting notices down. Call it on a root between two polls, so that notices wait less
+   * there.
+   */
   public void flush() {
     passUnsent(Kind.DOWN);
   }
@@ -110,6 +122,8 @@ public final class NoticeRelay {
           tree.children());
     }
     if (kind == Kind.POLL) {
+      // Drop what has arrived too late for the last round. A merged notice has the earliest `until`
+      // of its parts, so it would become old.
       gathered = Optional.empty(); // A late notice would make the merged one old.
       node.announce();
       node.after(GATHER.plus(GATHER_PER_LEVEL.multipliedBy(tree.height())), () -> passUp(parent));

@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 
 /**
  * A node's place in the tree of its region, over which idle notices travel. The nodes that are not
- * suspected fill the tree level by level, in the order of their names. So even nodes with different
- * suspicions form no cycle.
+ * suspected fill the tree level by level, in the order of their names. A child always has a later
+ * name than its parent, so there is no cycle even if nodes have different suspicions.
  *
- * @param height the levels below the node
- * @param otherRoots those of the other regions
+ * @param height the number of levels below the node
+ * @param otherRoots the roots of the other regions' trees
  */
 public record NoticeTree(
     boolean isRoot, List<NodeId> children, int height, List<NodeId> otherRoots) {

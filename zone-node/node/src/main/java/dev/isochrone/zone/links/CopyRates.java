@@ -8,6 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Estimates how long a partition's copies of all rows still take. Thread-safe. */
 final class CopyRates {
+  /**
+   * When a copy was first seen running, and how many rows it had copied then. The copy is
+   * identified by {@code begin}.
+   */
   private record Start(long begin, long rows, long nanos) {}
 
   private final Map<Origin, Start> starts = new ConcurrentHashMap<>();
@@ -22,7 +26,10 @@ final class CopyRates {
     }
   }
 
-  /** The seconds that so many rows take at the rate since then; empty if there is no rate yet. */
+  /**
+   * The seconds that the remaining rows take, at the average rate since the copy was first seen;
+   * empty if there is no rate yet.
+   */
   Optional<Long> secondsLeft(Origin peer, PeerProgress.Copy copy, long rowsLeft, long nanos) {
     Start start = starts.get(peer);
     if (start == null || start.begin() != copy.begin() || copy.rows() <= start.rows()) {

@@ -27,8 +27,12 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Handles operator requests to pause and resume replication links, and to continue after a loss.
- * Each request is written to the logs of the partitions that this node leads. Thread-safe; never
+ * Handles an operator's requests to pause and resume replication links, and to accept a loss. A
+ * partition has a <b>loss</b> if its disks went back in time, so that it lacks changes that it once
+ * had. It then stops writes and links. Usually the changes return from other regions by themselves;
+ * otherwise the operator must accept the loss.
+ *
+ * <p>Each request is written to the logs of the partitions that this node leads. Thread-safe; never
  * blocks.
  *
  * @param applyPauses applies the pauses that the partition logs contain to the running links
@@ -55,7 +59,11 @@ public record LinkPauseHandler(
         leader -> leader.propose(new OutboxCommand.Pause(peer.origin(), order.paused())));
   }
 
-  /** Continues after a loss. Returns the partitions that do so, of those that this node leads. */
+  /**
+   * Lets replication continue although changes were lost, either by this region or by the peer that
+   * the request names. Returns the partitions that have logged the decision, among those that this
+   * node leads.
+   */
   public CompletableFuture<Outcome<NavigableSet<Integer>>> acceptLoss(LossAcceptance acceptance) {
     Optional<Refusal> refusal =
         validate(acceptance.from(), acceptance.to()).or(() -> checkAcceptable(acceptance));
@@ -73,11 +81,19 @@ public record LinkPauseHandler(
                     new LossCommand.AcceptLoss(leader.metadata().lineage().lossPosition())));
   }
 
+  /**
+   * Whether the lost changes won't return without an operator: other regions may have forgotten
+   * deletions that the partition lacks, or the format level does not allow restoring rows.
+   */
   private boolean needsOperator(Lineage.Loss loss) {
     return loss.isTooOld() || !FormatFeature.ROW_RESTORE.isOn(formatLevel.getAsInt());
   }
 
-  /** Refuses to give up changes that return by themselves, or that another home may have served. */
+  /**
+   * Refuses the request if the lost changes will return by themselves. At a format level without
+   * that recovery, refuses if homes have moved, because another home may have served the lost
+   * changes.
+   */
   private Optional<Refusal> checkAcceptable(LossAcceptance acceptance) {
     if (!FormatFeature.ROW_RESTORE.isOn(formatLevel.getAsInt())) {
       return gateway.directory().overrides().versions().current() == 0

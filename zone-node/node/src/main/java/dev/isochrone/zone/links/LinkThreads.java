@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Runs loops of links, each on a thread. Tasks that are posted in one unit of work, such as
- * applying a log entry, wake their loop once. They then run in one unit again, so that their
- * messages and proposals leave together. Thread-safe.
+ * Starts the threads of links, each of which runs one {@link LinkLoop}. A <b>unit of work</b> is
+ * one run of the {@link ResponseBatch}, such as applying a log entry. All tasks that are posted in
+ * one unit wake their loop only once. The loop runs them in one unit too, so that their messages
+ * and proposals leave together. Thread-safe.
  */
 public final class LinkThreads implements AutoCloseable {
   private final ResponseBatch units;
@@ -45,7 +46,10 @@ public final class LinkThreads implements AutoCloseable {
   private final class Loop implements LinkLoop {
     final ScheduledThreadPoolExecutor thread;
 
-    /** The credits of the links limit it. */
+    /**
+     * The tasks that wait. The queue needs no limit of its own, because the flow control of the
+     * links bounds it.
+     */
     final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     final Runnable wake;

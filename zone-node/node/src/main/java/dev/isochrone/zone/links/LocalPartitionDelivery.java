@@ -46,9 +46,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers incoming changes to the partitions that this node leads. Thread-safe; never blocks.
+ * Delivers the changes that arrive from other regions to the partitions that this node leads.
+ * Thread-safe; never blocks.
  *
- * @param layout the one by which the batches were split
+ * <p>An incoming batch has been split by slot into <b>parts</b>, and {@code deliver} logs one part
+ * in its partition. Partitions without rows in the batch get an {@link Advance} instead, which only
+ * moves their cursors, in one command for the whole log. An advance without a batch is a
+ * <b>query</b>, which just asks for the cursors. Each answer says how far the partition has applied
+ * the sender's changes.
+ *
+ * @param layout the layout of this region by which the batches were split
  * @param leaders finds the leader of a partition that this node does not lead, if known
  */
 public record LocalPartitionDelivery(
@@ -59,7 +66,13 @@ public record LocalPartitionDelivery(
     IntFunction<Optional<Endpoint>> leaders)
     implements PartitionDelivery {
 
-  /** What a partition has applied of one origin. Most partitions of a log are equal in this. */
+  /**
+   * What a partition has applied of one origin. Most partitions of a log have equal progress.
+   *
+   * @param promise the time up to which no failover of the origin will revert its versions here
+   * @param hasRestarted whether the replica was opened after its frontier of the origin, so that
+   * its disk may be an older one
+   */
   private record Progress(
       SortedMap<OriginPartition, Cursor> cursors, HlcTimestamp promise, boolean hasRestarted) {
     Outcome<Inbox.Applied> answer(Advance advance) {
@@ -73,18 +86,24 @@ public record LocalPartitionDelivery(
     }
   }
 
-  /** Delivers locally if this node leads the partition, otherwise through the given delivery. */
+  /**
+   * The route for batches that arrive at this node. It delivers locally if this node leads the
+   * partition, and otherwise through {@code remote}.
+   */
   public RegionInbox.Route route(PartitionDelivery remote, int formatLevel) {
     PartitionDelivery inBulk = new Routed(this, remote, /* isForCalls= */ false);
-    // Without the override, an advance is an empty part for each partition.
+    // Servers of older releases don't know advances. This lambda inherits the interface's default
+    // `advance`, which sends an empty part to each partition instead.
     PartitionDelivery partByPart = (id, origin, part) -> inBulk.deliver(id, origin, part);
     return new RegionInbox.Route(
         layout, FormatFeature.BUNDLED_LINKS.isOn(formatLevel) ? inBulk : partByPart);
   }
 
   /**
-   * Answers other nodes. While a log divides, the layout may name partitions together that have
-   * different leaders, so the leader of the first one passes the rest on.
+   * The delivery for calls from other nodes of the region. It refuses partitions that this node
+   * does not lead, with one exception. While a log divides, an advance may name partitions that
+   * already have different leaders. The leader of the first partition then passes the rest on
+   * through {@code remote}.
    */
   public PartitionDelivery forCalls(PartitionDelivery remote) {
     return new Routed(this, remote, /* isForCalls= */ true);
@@ -150,6 +169,12 @@ public record LocalPartitionDelivery(
                 : answer(found, advances, command).whenComplete());
   }
 
+  /**
+   * Joins the progress of all partitions into one answer for each advance. Skips a partition whose
+   * progress equals that of an earlier one that answered all advances, because it would add
+   * nothing. A partition that is handing slots over refuses advances, but may still answer queries;
+   * see {@code findBeforeGive}.
+   */
   private AdvanceAnswers answer(
       Map<Integer, Outcome<PartitionReplica>> found,
       List<Advance> advances,
@@ -188,7 +213,10 @@ public record LocalPartitionDelivery(
     return answers;
   }
 
-  /** The leader of a log also answers for a child in that log that has not begun. */
+  /**
+   * Whether this node answers for the partition: it leads the partition, or the partition is the
+   * child of a split that has not begun, and this node leads the child's log.
+   */
   private boolean leads(int partition) {
     return replicas.findLeader(partition).isPresent()
         || (layout.contains(partition)
@@ -215,9 +243,12 @@ public record LocalPartitionDelivery(
   }
 
   /**
-   * Before a split, a part of the new layout would move the cursor past rows of the child. After
-   * it, an answer to one of the old layout would let the sender forget what the child lacks. So the
-   * slots are compared before a proposal, and again after its cursors were read.
+   * Returns the outcome only if the replica has the slots that the layout gives its partition.
+   * Otherwise a split or merge is under way, and changes could be lost in two ways. Before the
+   * split, a part made for the new layout would move the parent's cursor past rows of the child.
+   * After the split, an answer to a part made for the old layout would let the sender forget what
+   * the child lacks. So the slots are compared before a proposal, and again after the cursors were
+   * read.
    */
   private <T> Outcome<T> ifSameSlots(PartitionReplica replica, int partition, Outcome<T> outcome) {
     return OwnSlots.checkSame(replica, layout.partition(partition)).isPresent()
@@ -227,6 +258,8 @@ public record LocalPartitionDelivery(
 
   private CompletableFuture<Outcome<Inbox.Applied>> receive(
       PartitionReplica replica, ChangeBatch batch) {
+    // The first release can't read a command with a layout version, so version 1 is logged as 0,
+    // which means none.
     long layoutVersion = layout.version() == 1 ? 0 : layout.version(); // For the first release.
     return new LateChangeFinder(region, directory.get())
         .classify(batch, replica.metadata())
@@ -239,8 +272,9 @@ public record LocalPartitionDelivery(
   }
 
   /**
-   * The time up to which no failover of the sender will revert its versions here. Once the log may
-   * have frozen for one, the cut may be chosen.
+   * The time up to which no failover of the sender will revert its versions here: normally the
+   * sender's resolved timestamp. MIN if the sender is failed over, or may be, because the log has
+   * frozen a home version that the directory lacks. The failover's cut may then already be chosen.
    */
   private HlcTimestamp promise(PartitionReplica replica, Origin sender) {
     PartitionMetadata metadata = replica.metadata();
@@ -256,9 +290,11 @@ public record LocalPartitionDelivery(
   }
 
   /**
-   * The progress of a partition whose split or merge waits for other regions. It has to answer
-   * their links, because their own splits can wait for this region in turn. Its rows are still
-   * those of the giver, which has a replica on the same nodes.
+   * The progress of a partition whose split or merge is waiting for other regions; empty if it is
+   * not. The partition has to answer their queries, because their own splits can be waiting for
+   * this region in turn. Its rows are still in the <b>giver</b>, the partition that is to give the
+   * slots away, which has a replica on the same nodes. So it answers with the giver's cursors, or
+   * with its own where those are lower.
    */
   private Optional<Progress> findBeforeGive(int partition, Origin origin) {
     for (PartitionEntry entry : layout.entries()) {

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes the steps that copies, moves of homes and departures took between two states of a
- * partition, for the server's log. Drills kill servers at these lines. Pure.
+ * Compares two states of a partition, and describes for the server's log what has happened in
+ * between: the steps of copies of all rows, of moves of homes, and of departures. Drills kill
+ * servers when these lines appear. Pure.
  */
 final class PartitionEvents {
   private static final PeerProgress UP_TO_DATE = new PeerProgress(State.ACTIVE, 0);
@@ -107,6 +108,7 @@ final class PartitionEvents {
         .orElse(true);
   }
 
+  /** Whether the relay of a departed region's versions is due, but has not passed any key yet. */
   private static boolean awaitsRelay(Departures departures) {
     return departures.relayed().filter(key -> key.isEmpty()).isPresent();
   }

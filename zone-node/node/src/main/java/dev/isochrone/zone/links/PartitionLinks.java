@@ -55,8 +55,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replication links of one partition to all peer regions; they run only while this node leads
- * the partition. Thread-safe; only {@link #close} blocks.
+ * The replication links of one partition to all peer regions, and the background work that feeds
+ * its outbox. Both run only while this node leads the partition.
+ *
+ * <p>{@link #tick} keeps the links in step with the log and the directory, and gives up the changes
+ * for a peer that is too far behind. {@code copyRows} puts stored rows into the outbox: for a peer
+ * that needs a copy of all rows, for regions that get rows through a departure or relocation, and
+ * to relay the last versions of a departed region.
+ *
+ * <p>Thread-safe. Only {@code copyRows} and {@link #close} block.
  */
 public final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private static final Duration LIMIT_CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -86,7 +93,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /**
    * Work that puts rows into the outbox.
    *
-   * @param givesWay false if a departure waits for it
+   * @param givesWay whether the work pauses in favour of requests; false if a departure waits for
+   * it
    * @param next proposes a step, like {@link PeerCopier#next}
    */
   private record CopyTask(
@@ -106,7 +114,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that copies rows. */
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
 
-  /** The state whose steps are logged. Used by the thread that copies rows. */
+  /**
+   * The state up to which {@code logSteps} has written events to the server's log. Used by the
+   * thread that copies rows.
+   */
   private PartitionMetadata.Parts logged;
 
   private final Supplier<Directory> directory;
@@ -199,7 +210,12 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return outbox.forPeer(peer, slice -> findWait(peer, slice.changes()));
   }
 
-  /** A failover must not end before the directory knows that late writes are missing. */
+  /**
+   * Why the link to a peer must wait before it sends these changes; empty if it need not. A
+   * failed-over region sends its last writes to their heirs first. If an heir will miss some late
+   * writes, the controllers must record that before the link goes on, because the failover must not
+   * end without that record.
+   */
   private Optional<String> findWait(Origin peer, List<Change> changes) {
     PartitionMetadata log = replica.metadata();
     HeirsFirst order = new HeirsFirst(source.region(), directory.get(), log);
@@ -211,8 +227,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   }
 
   /**
-   * The peers whose links are paused according to the partition's log: those that an operator
-   * paused and those that are sealed, or all of them after a loss.
+   * The peers whose links are paused according to the partition's log: those that an operator has
+   * paused, and departed regions that the partition has sealed, that is, cut off for good. If the
+   * partition has lost changes, all links are paused.
    */
   private Set<Origin> pausedPeers() {
     PartitionMetadata metadata = replica.metadata();
@@ -255,8 +272,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   }
 
   /**
-   * Applies pauses, and proposes acknowledgements of peers again that the log does not contain yet,
-   * because an earlier proposal may have been refused.
+   * Does the periodic work: restarts the links if the peers have changed, applies pauses, continues
+   * to restore lost rows, and checks the limits of the outbox. It also proposes the peers'
+   * acknowledgements that the log does not contain yet, because an earlier proposal may have been
+   * refused.
    */
   public void tick() {
     if (hasMissingLinks()) {
@@ -308,8 +327,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   }
 
   /**
-   * Gives up the changes that a peer lacks if they are too many or too old. A connected peer that
-   * gets a copy of all rows may finish it: it would only get another one.
+   * Drops the changes that a peer lacks if they are too many or too old; the peer later gets a copy
+   * of all rows instead. Spares a connected peer that is getting such a copy, because it would only
+   * need another one.
    */
   private void checkLimits(OutboxLimits limits, Set<Origin> streaming) {
     PeerLagReport lags = new PeerLagReport(replica, context.clock(), context.ticker(), rates);
@@ -390,12 +410,18 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return tasks;
   }
 
-  /** Whether the outbox has got the rows that learners need for these departures. */
+  /**
+   * Whether the outbox has got all rows that other regions must newly store because of these
+   * departures.
+   */
   public boolean hasHandedOver(List<Departure> departures) {
     return handOver.isComplete(departures);
   }
 
-  /** The slots for which the stage of a relocation that began at this version is finished. */
+  /**
+   * The slots for which this partition has finished the relocation's stage that began at this home
+   * version.
+   */
   public List<SlotRange> relocatedSlots(int homeVersion) {
     return relocation.finishedSlots(homeVersion);
   }

@@ -68,7 +68,9 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
   }
 
   /**
-   * The rows that a copy still has to put into the outbox; about, because it counts deleted ones.
+   * How many rows a copy of all rows still has to put into the outbox. This is an estimate, because
+   * the counts include deleted rows. A copy has the rows that this region wrote, and all rows of
+   * multi-master tables.
    */
   private static long missingRows(PeerProgress progress, PartitionMetadata metadata) {
     if (progress.state() != PeerProgress.State.NEEDS_BOOTSTRAP && !progress.isCopying()) {
@@ -93,7 +95,10 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     return rule != null && rule.policy().isPresent();
   }
 
-  /** About: rows of all regions count alike. */
+  /**
+   * Estimates the size of this many rows from the average size of all stored rows, whichever region
+   * wrote them.
+   */
   private long bytes(long rows, PartitionMetadata metadata) {
     if (rows == 0) {
       return 0;

@@ -19,7 +19,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The {@link StoreSalvage} of each damaged store of a stopped node, by partition. */
+/**
+ * Repairs the damaged stores of a stopped node that has the only replica, by giving up the rows
+ * that can't be read. {@code plan} finds the damage, {@code losses} lists what would be lost, and
+ * {@code run} rewrites the stores.
+ *
+ * @param stores the {@link StoreSalvage} of each damaged store, by partition
+ */
 public record NodeSalvage(DataDirectory data, SortedMap<Integer, StoreSalvage> stores) {
   /**
    * The rows that a table loses in a partition.

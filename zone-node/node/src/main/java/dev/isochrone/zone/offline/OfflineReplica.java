@@ -32,7 +32,10 @@ public final class OfflineReplica {
   private final Path directory;
   private final Keyring keys;
 
-  /** If so, entries without sections are those of an ancestor. */
+  /**
+   * Whether the partition was split off from another one, whose log it shares. If so, the entries
+   * that are not divided into sections by partition belong to an ancestor.
+   */
   private final boolean isForked;
 
   private OfflineReplica(
@@ -93,6 +96,7 @@ public final class OfflineReplica {
         .toList();
   }
 
+  /** Whether a partition follows this log. True unless the node's notes name another log for it. */
   private static boolean isFollowing(DataDirectory node, OriginPartition self, OfflineLog log) {
     Optional<Integer> noted = node.logNotes().log(self.partition());
     return noted.isEmpty()
@@ -103,8 +107,8 @@ public final class OfflineReplica {
   }
 
   /**
-   * Reads the identities of the partitions from their first commands. Those of a shared log are all
-   * near its beginning, so damage further on does not hide them.
+   * Finds the partitions of a log by the commands that give them their identities. In a shared log
+   * these are all near the beginning, so damage further on is ignored once any partition is found.
    */
   private static Set<OriginPartition> partitions(OfflineLog log, Keyring keys) throws IOException {
     Set<OriginPartition> found = new TreeSet<>();

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Leaves an operator's decisions about damage in a data directory. They only write notes, so the
- * server may be running.
+ * Records an operator's decisions about damage as notes in a data directory. The methods change
+ * nothing else, so the server may be running.
  */
 public record Repairs(DataDirectory data) {
   /**

@@ -74,7 +74,10 @@ final class AnswerMerger {
         : new ReadAnswer(header, Optional.empty(), siblings, context);
   }
 
-  /** The versions of an answer; a single one has no sibling. */
+  /**
+   * The versions in an answer, as siblings. An answer with a single version lists no siblings, and
+   * has that version in its header.
+   */
   private static List<Sibling> versions(ReadAnswer answer) {
     Optional<Version> version = answer.header().version();
     return answer.siblings().isEmpty() && version.isPresent()
@@ -82,7 +85,10 @@ final class AnswerMerger {
         : answer.siblings();
   }
 
-  /** The merged row has everything that the freshest answer has. */
+  /**
+   * The least staleness of the answers. It holds for the merged row, which has everything that the
+   * freshest answer has.
+   */
   private static Optional<Duration> leastStaleness(List<ReadAnswer> answers) {
     return answers.stream()
         .flatMap(answer -> answer.header().staleness().stream())

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gets of one batch that need the disk. They leave the calling thread, because other requests
- * wait for it: it is an event loop, or applies a log. Not thread-safe.
+ * Collects the gets of one batch that need the disk, and runs them on the disk's threads. The
+ * calling thread must not block, because other requests wait for it: it is an event loop, or
+ * applies a log. Not thread-safe.
  */
 final class DiskGets {
   private static final Logger LOG = LoggerFactory.getLogger(DiskGets.class);

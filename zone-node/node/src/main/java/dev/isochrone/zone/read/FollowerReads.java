@@ -18,9 +18,9 @@ import java.util.Optional;
 
 /**
  * Serves reads from a local replica if it is fresh enough for the requested staleness or session.
- * Freshness is derived from closed timestamps and idle notices. Both count only after the changes
- * before them, so a replica may have more changes than they show, but never fewer. Thread-safe;
- * never blocks.
+ * Freshness is derived from closed timestamps and idle notices. A replica counts these only once it
+ * has applied all earlier changes, so it may be fresher than they show, but never staler.
+ * Thread-safe; never blocks.
  */
 final class FollowerReads {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -46,6 +46,8 @@ final class FollowerReads {
   Optional<Outcome<ReadAnswer>> tryRead(LocatedRow row, ReadRequest request, Reader reader) {
     ReadLevel level = request.levelFor(row.table());
     Optional<PartitionReplica> replica = replicas.findReadable(row.partition().id());
+    // The local replica can't serve if this region has no copy of the row, if it still lacks its
+    // first copy or the rows of a load, or if it lacks what the session has seen.
     if (replica.isEmpty()
         || !row.mayBeIn(region)
         || row.isNotCopiedTo(region)

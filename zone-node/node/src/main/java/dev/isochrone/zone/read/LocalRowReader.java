@@ -89,10 +89,11 @@ public record LocalRowReader(RowSealer sealer) {
   }
 
   /**
-   * Reads for a strong read in the row's home, and refuses a version of a later home. A region that
-   * was failed over can get such versions before its directory tells it.
+   * Reads a row for a strong read at its home. Refuses a version that a later home has written: a
+   * region that was failed over can receive such versions before its directory shows the failover.
    *
-   * @param hiddenAfter later versions belong to a patch that the reader must not see
+   * @param hiddenAfter present while a patch is being written; the read then gets the row without
+   * that patch
    */
   Outcome<RowContent> readAtHome(
       LocatedRow row, PartitionReplica leader, Optional<ReadTime> hiddenAfter) {
@@ -101,7 +102,8 @@ public record LocalRowReader(RowSealer sealer) {
       return Outcome.refused(
           Moments.checkPatchHidden(row.table(), leader).orElse(refused.refusal()));
     }
-    // A freeze since the caller's check may have let a patch in.
+    // If the log has frozen a newer home version since the caller's check, a staged commit may have
+    // begun to write a patch that this read would not hide.
     boolean isOvertaken =
         row.isHomed() && leader.metadata().parts().freeze().homeVersion() > row.homeVersion();
     boolean hasMoved =

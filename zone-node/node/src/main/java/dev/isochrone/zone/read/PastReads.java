@@ -110,6 +110,8 @@ record PastReads(
     HlcTimestamp floor = moments.floor(row.table(), replica);
     List<VersionPage.Entry> entries = new ArrayList<>();
     Optional<Version> last = request.before();
+    // Versions come newest first. The list ends at the first version that was replaced before the
+    // floor, where history begins.
     HlcTimestamp replacedAt = last.map(it -> it.stamp().at()).orElse(HlcTimestamp.MAX);
     long bytes = 0;
     int passed = 0;
@@ -121,6 +123,7 @@ record PastReads(
       }
       RowVersion version = RecordCodec.decode(key, stored.record());
       HlcTimestamp shownAt = visibility.shownAt(version.time(), stored.record());
+      // MAX marks a version of a patch that is not published yet.
       if (!shownAt.equals(HlcTimestamp.MAX)) {
         entries.add(
             new VersionPage.Entry(version.version(), shownAt, sealer.document(key, version)));

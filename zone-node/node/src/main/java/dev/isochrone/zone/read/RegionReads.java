@@ -78,7 +78,10 @@ record RegionReads(RowRouter router, LocalReader localReader) {
     return quorum.result;
   }
 
-  /** The read as each region gets it. The gateway may forward it, whoever sent the request. */
+  /**
+   * The read that each region gets: a strong read within that region. It may be forwarded, even if
+   * the original request forbids that.
+   */
   private static ReadRequest inRegion(ReadRequest request) {
     RequestHeader header = request.header();
     return new ReadRequest(

@@ -42,8 +42,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Reads rows: from a local replica if the level of consistency allows it, otherwise from a leader.
- * Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes
+ * Reads single rows. The level of consistency decides who serves a read:
+ *
+ * <pre>
+ *   strong, leased               the leader in the row's home
+ *   region-strong                the leader in this region, or in one that has a copy
+ *   eventual                     the local replica
+ *   bounded staleness, session   the local replica if it is fresh enough, else the home's leader
+ *   snapshot, as of              the history of this region's copy, else the home's leader
+ *   regions                      several regions, whose answers are merged
+ * </pre>
+ *
+ * <p>Before a leader answers, it gets a <b>confirmation</b> that it still leads. A read that this
+ * node can't serve is forwarded, or refused with a redirect.
+ *
+ * <p>Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes
  * exceptionally.
  */
 public final class RowReads {
@@ -97,8 +110,8 @@ public final class RowReads {
   }
 
   /**
-   * The same for a row that the caller has just placed by this directory. The calling thread must
-   * be free to read the disk.
+   * Reads a row whose place the caller has just found in this directory. The calling thread must be
+   * free to read the disk.
    */
   public CompletableFuture<Outcome<ReadAnswer>> read(
       Directory directory, RowPlace place, PendingRead pending) {
@@ -199,7 +212,10 @@ public final class RowReads {
         .ifPresent(read -> confirm(read, List.of(read), callback));
   }
 
-  /** Whether a read tries the local copy without a confirmation, and that needs the disk. */
+  /**
+   * Whether a read tries the local replica at once, without a confirmation of leadership, and the
+   * row is not in memory.
+   */
   private boolean startsOnDisk(LocatedRow row, ReadRequest request) {
     return switch (request.levelFor(row.table()).consistency()) {
       case EVENTUAL, BOUNDED_STALENESS, SESSION ->
@@ -239,6 +255,10 @@ public final class RowReads {
             .thenAccept(refusal -> responseBatch.run(() -> serveAll(round, refusal, callback)));
   }
 
+  /**
+   * Serves the reads of a round after its confirmation, or refuses them all. A read that needs the
+   * disk moves to the disk's threads, unless the present thread waits for this request anyway.
+   */
   private void serveAll(List<LeaderRead> round, Optional<Refusal> refusal, ReadCallback callback) {
     DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
     for (LeaderRead read : round) {
@@ -253,7 +273,10 @@ public final class RowReads {
     fromDisk.start();
   }
 
-  /** Waits for a commit that writes the row, because other partitions may show it. */
+  /**
+   * Serves a read once the prepared transactions that write its row are decided. Other partitions
+   * may already show such a transaction's writes.
+   */
   private void serveDecided(LeaderRead read, Optional<Refusal> refusal, ReadCallback callback) {
     List<OpenTransactions.Prepared> writers =
         read.replica().transactions().writing(read.row().place().key());
@@ -355,7 +378,12 @@ public final class RowReads {
     return Optional.empty();
   }
 
-  /** A caller that routes by a former home gets NOT_HOME, which makes it fetch the directory. */
+  /**
+   * Whether a read that the local copy can't serve may be passed to the home's leader. That is
+   * false only if the caller forbids forwarding and the home is another region. But a caller that
+   * routes by a former home is passed on anyway: it then gets {@code NOT_HOME}, which makes it
+   * fetch the directory.
+   */
   private boolean mayGoHome(LocatedRow row, ReadRequest request) {
     return !request.header().noForward()
         || router.isLocal(row.home().region())
@@ -444,6 +472,11 @@ public final class RowReads {
         : read(row, request, replica.get(), /* confirmed= */ false);
   }
 
+  /**
+   * Reads a row from a local replica, and states its staleness.
+   *
+   * @param confirmed whether the replica has just confirmed that it leads
+   */
   private Outcome<ReadAnswer> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
     Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);

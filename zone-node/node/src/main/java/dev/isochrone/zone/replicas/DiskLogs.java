@@ -26,9 +26,10 @@ public final class DiskLogs {
   private DiskLogs() {}
 
   /**
-   * The last positions by partition; a partition without entries is omitted. After a state was
-   * fetched from another member, its checkpoint takes the place of the log. Empty if there are
-   * logs, but no directory that tells their partitions.
+   * The last position on this disk, by partition; a partition without entries is omitted. That is
+   * the end of the partition's log, or its checkpoint if that is later, as after a state was
+   * fetched from another member. Empty if there are logs, but no directory that says which
+   * partitions they have.
    *
    * @param directory the node's copy of the cluster directory, if any
    */

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Bounds the history on a node's disk: it gets at most a quarter, and gives way before a full disk
- * refuses writes.
+ * Bounds the history on a node's disk. History may take at most a quarter of the disk, and is
+ * deleted early before the disk gets so full that writes are refused.
  *
  * @param diskBytes the size of the disk
  * @param usedFractionMax history shrinks while more of the disk is used
@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
   private static final int PARTS_OF_DISK = 4;
 
+  /** The history of one table in one replica. */
   private record Series(HistoryLog log, int tableId, long bytes) {}
 
   /**

@@ -32,8 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Syncs and expires the history of this node's replicas, bounds its size, and closes its gaps. It
- * has its own thread, because it waits for disks and other nodes.
+ * Syncs and expires the history of this node's replicas, and bounds its size. It also fills
+ * <b>gaps</b>: a replica that has got its rows from another replica lacks their history, and copies
+ * it from other nodes. It has its own thread, because it waits for disks and other nodes.
  */
 public final class HistoryUpkeep implements NodeFeature {
 
@@ -55,7 +56,8 @@ public final class HistoryUpkeep implements NodeFeature {
     this.directory = directory;
     this.replicas = replicas;
     HistoryCalls calls = new HistoryCalls(node.cluster(), node.self().id(), node.channels());
-    // Not only the hosts: a node that the partition has left keeps its replica for this.
+    // Ask all nodes of the region, not only the partition's present ones. A node that the partition
+    // has left keeps its replica until the history is copied.
     this.fetch =
         new HistoryFetch(
             partition ->
@@ -133,7 +135,10 @@ public final class HistoryUpkeep implements NodeFeature {
     }
   }
 
-  /** Moves the end of a window back until its start is within no patch, which history must hide. */
+  /**
+   * Moves the end of a history window back, so that the window does not begin in the middle of a
+   * patch. Reads need the history from the start of a patch to hide it.
+   */
   static HlcTimestamp withWholePatches(TableSpec table, HlcTimestamp end) {
     long windowMillis = table.attributes().history().toMillis();
     HlcTimestamp start = HlcTimestamp.of(Math.max(0, end.millis() - windowMillis), 0);
@@ -141,7 +146,12 @@ public final class HistoryUpkeep implements NodeFeature {
         new Visibility(table).storedAt(start).earliest().millis() + windowMillis, 0);
   }
 
-  /** A failover may come long after its region has stopped, and needs the history since then. */
+  /**
+   * The time from which the window of a transactional table is counted back: the earliest resolved
+   * timestamp of the other regions, instead of now. So history stops expiring while a region is
+   * away. Its failover may come much later, and needs the history since the region stopped. A
+   * failed-over region no longer counts once its cut has ended.
+   */
   private static HlcTimestamp transactionalWindowEnd(
       Directory directory, PartitionMetadata applied, HlcTimestamp now) {
     if (applied.identity().isEmpty()) {

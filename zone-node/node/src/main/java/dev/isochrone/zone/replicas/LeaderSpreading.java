@@ -16,14 +16,22 @@ import java.util.TreeMap;
 
 /**
  * Spreads the leaders of a region's logs over its nodes. Every node computes the same plan from the
- * layout. One that leads more logs than the plan gives to any node hands over those that another
- * node should lead. So a region whose leaders are spread otherwise stays as it is. Not thread-safe.
+ * layout, with one leader for each log. A node acts only if it leads more logs than the plan gives
+ * to any node. It then hands over, one at a time, logs that the plan gives to other nodes. So
+ * leaders that are spread evenly, but differently from the plan, stay where they are. Not
+ * thread-safe.
  */
 final class LeaderSpreading {
-  /** Restarts, and maintenance for which an operator transferred leaders, should be over. */
+  /**
+   * How long the set of logs that this node leads must be unchanged before it hands one over. By
+   * then, restarts and an operator's maintenance should be over.
+   */
   static final Duration CALM = Duration.ofMinutes(10);
 
-  /** A node that gives a log back, as one with a wrong clock does, is spared for this long. */
+  /**
+   * The minimum time between two transfers of the same log to the same node. That node may give the
+   * log back, as a node with a wrong clock does.
+   */
   static final Duration RETRY_INTERVAL = Duration.ofHours(6);
 
   private final NodeId self;
@@ -82,7 +90,10 @@ final class LeaderSpreading {
     return next;
   }
 
-  /** The node that should lead each log: the replica that should lead the fewest before it. */
+  /**
+   * The node that should lead each log. Goes through the logs in order, and gives each to the
+   * replica with the fewest logs so far. A log has the number of its first partition.
+   */
   static SortedMap<Integer, NodeId> plan(Layout layout) {
     SortedMap<Integer, NodeId> plan = new TreeMap<>();
     Map<NodeId, Integer> counts = new HashMap<>();

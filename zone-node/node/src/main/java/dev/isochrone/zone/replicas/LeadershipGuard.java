@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers the leadership of this node's logs to other nodes while its disk is full or its wall
- * clock is wrong, also if it is elected again. A log that no node with room can lead stays here;
- * its timestamps follow the other nodes' time even then. Not thread-safe.
+ * clock is wrong, and does so again if the node is elected again. If no other member has room on
+ * its disk, the node keeps the leadership. Even with a wrong wall clock, its timestamps then follow
+ * the other nodes' time. Not thread-safe.
  */
 public final class LeadershipGuard {
   /** A transfer interrupts the writes of a log, so a failed one is not repeated at once. */

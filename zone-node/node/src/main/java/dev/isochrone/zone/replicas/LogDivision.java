@@ -22,8 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Divides a log where the directory gives some of its partitions a log of their own, so that they
- * can move to other nodes. Used by one thread.
+ * Divides a shared log where the directory gives some of its partitions a log of their own, so that
+ * they can move to other nodes. No rows are copied:
+ * <ol>
+ * <li>The leader {@code propose}s an entry that names the partitions that leave.
+ * <li>Each member applies the entry, and notes in {@link LogNotes} that they have left.
+ * <li>Once their stores are flushed, each member lets them {@code follow} the next log. It founds
+ * that log's Raft group with the same members.
+ * </ol>
+ *
+ * <p>Used by one thread.
  */
 final class LogDivision {
   private final PartitionLogs logs;
@@ -44,8 +52,9 @@ final class LogDivision {
   }
 
   /**
-   * Partitions that leave this log together: those that did so at the same position, or else those
-   * that have the same next log in the directory. Their first one gives the next log its number.
+   * The next set of partitions that leaves this log together; empty if there is none. Partitions
+   * that have already left at one position come first, and then those to which the directory gives
+   * the same next log. The next log has the number of the set's first partition.
    */
   NavigableSet<Integer> leaving(RegionEntry region, int log) {
     Map<LogPosition, NavigableSet<Integer>> left = new TreeMap<>();
@@ -66,8 +75,8 @@ final class LogDivision {
   }
 
   /**
-   * Proposes that partitions leave a log that this node leads, if its members are as the directory
-   * has them: they found the next group.
+   * Proposes that partitions leave a log that this node leads. Waits until the log's members are
+   * those that the directory lists, because they become the founding members of the next group.
    */
   void propose(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions) {
     Set<MemberId> founders =
@@ -88,6 +97,11 @@ final class LogDivision {
     }
   }
 
+  /**
+   * Makes each partition log a time of its own. Reads may have relied on times that other
+   * partitions of the log have closed, and the next log must continue after these. Completes with
+   * whether all did so.
+   */
   private CompletableFuture<Boolean> takeTimes(Set<Integer> partitions) {
     return partitions.stream()
         .flatMap(id -> replicas.apply(id).stream())
@@ -99,8 +113,8 @@ final class LogDivision {
   }
 
   /**
-   * Lets partitions continue in their next log, once everything up to their end of the former one
-   * is durable. Returns whether they do.
+   * Lets partitions continue in their next log, once their stores durably have everything up to the
+   * position at which they left. Returns whether they continue there.
    */
   boolean follow(int log, NavigableSet<Integer> partitions) throws IOException {
     if (!partitions.stream().allMatch(this::isDurable)) {

@@ -46,14 +46,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the moves of logs that the region directory plans. It opens logs that move to this
- * node, changes the members of those that it leads, and deletes those that have moved away. It also
- * spreads leaders. It has its own thread, because it waits for disks and other nodes.
+ * Carries out this node's part in the changes of the layout that the region directory plans: moves
+ * and divisions of logs, splits and merges. It also spreads leaders.
+ *
+ * <p>A <b>move</b> gives a log other nodes. Its <b>target</b> is the nodes that shall store the
+ * log, and its <b>hosts</b> are all nodes that may be members until the move ends. For example, a
+ * log moves from {a, b, c} to {a, b, d}:
+ * <ol>
+ * <li>Node d finds itself among the hosts, and opens the log.
+ * <li>The leader adds d to the Raft group, removes c, and reports the end to the controllers.
+ * <li>Node c is no host any more. It deletes its files once the group confirms that it has left.
+ * </ol>
+ *
+ * <p>The mover polls, and derives each step from the directory and the logs, so steps may be
+ * repeated. It has its own thread, because it waits for disks and other nodes.
  */
 public final class LogMover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogMover.class);
 
-  /** While a log moves: each step waits for the next look. */
+  /**
+   * The time between two polls while there is work. Each step of a move waits for the next poll.
+   */
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   private static final Duration DELETE_RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -154,8 +167,9 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Whether the members that answer have opened the child of a fork, and are a majority. Only they
-   * keep its rows when they apply the fork.
+   * Whether enough members have opened the child of a split: all members that answer, who must be a
+   * majority. Only members with the child keep its rows when they apply the fork. Always true for a
+   * transfer that is no fork, such as a merge.
    */
   private boolean haveChild(RegionEntry region, int log) {
     Move.Transfer copy = SlotChanges.findCopy(region.moves()).orElseThrow();
@@ -206,6 +220,11 @@ public final class LogMover implements AutoCloseable {
                 : Optional.empty());
   }
 
+  /**
+   * Takes the next step for one log. The first case that applies wins: close a replica that must be
+   * opened again, divide the log, open it, leave it, fetch the rows of a split's child that this
+   * node has missed, or lead the log's move.
+   */
   private void run(RegionEntry region, int log) throws IOException {
     PartitionLogs logs = replicas.logs();
     if (logs.logOf(region.layout().partition(log)) != log) {
@@ -216,7 +235,9 @@ public final class LogMover implements AutoCloseable {
     NavigableSet<Integer> leaving = division.leaving(region, log);
     boolean isStopped = replica.filter(open -> !open.status().alive()).isPresent();
     if (isStopped && region.target(log).contains(self)) {
-      // It was dismissed, and shall join again. A failure would have ended the process.
+      // The group has dismissed this member, but the directory wants it there. Close the log, so
+      // that a later poll opens it and it joins again. Any other cause of a stop would have ended
+      // the process.
       var _ = replicas.tryClose(log);
     } else if (isHost && replica.isPresent() && !replicas.tryOpenChildren(log)) {
       var _ = replicas.tryClose(log);
@@ -245,7 +266,10 @@ public final class LogMover implements AutoCloseable {
     }
   }
 
-  /** The members change only after that, because they found the next group. */
+  /**
+   * Takes the next step of a division. The log's members change only after the division, because
+   * they found the next group.
+   */
   private void divide(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions)
       throws IOException {
     if (group.isLeader()) {
@@ -257,9 +281,9 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Whether this node was away while the partitions left the log, and can't catch up: it needs a
-   * whole state, but a node of their next log has these partitions there. So it had missed entries
-   * of theirs, and others have all of them.
+   * Whether this node has missed the division and can't catch up in the former log. It fails to
+   * fetch the partitions' states there, and the division has happened without it: another node
+   * already has them in their next log, or the next log's first partition has since merged.
    */
   private boolean isMissed(RegionEntry region, NavigableSet<Integer> partitions) {
     int next = partitions.first();
@@ -291,8 +315,9 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * A new member that got the log instead of a state has yet to fetch its forked children. It gives
-   * no status while it installs one.
+   * Whether a new member may still lack the rows of a split's child. A member that has caught up
+   * from the log instead of a state must fetch those rows separately, because no log has them. The
+   * member gives no status while it installs a state, so a missing answer counts as lacking.
    */
   private boolean mayLackChildren(RegionEntry region, int log, Group<?> group, NodeId member) {
     List<NodeEntry> node = List.of(Objects.requireNonNull(region.nodes().get(member)));
@@ -312,6 +337,7 @@ public final class LogMover implements AutoCloseable {
     }
   }
 
+  /** Asks whether a member has opened the log. Completes with the reason if it has not. */
   private CompletableFuture<Optional<String>> checkReady(int log, MemberId member) {
     return ask(replicas.region(), log, member)
         .thenApply(answer ->
@@ -359,8 +385,9 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Whether a replica that has taken over from one with this log has a gap in its history. It asks
-   * all nodes, because the partition may already be leaving the node that still copies.
+   * Whether another replica may still need to copy history from this log's replicas, which must
+   * then not be deleted. It asks all nodes of the region for gaps in their history, because the
+   * partition may already be leaving the node that still copies.
    */
   private boolean isHistoryNeeded(RegionEntry region, int log) {
     Collection<HistoryLog> local = replicas.histories().values();
@@ -378,6 +405,10 @@ public final class LogMover implements AutoCloseable {
     return false;
   }
 
+  /**
+   * Whether this node may delete the log: its confirmed leader names members without this node, or
+   * the log has merged and this node's replica of the parent has taken the rows.
+   */
   private boolean isRemoved(RegionEntry region, int log) {
     if (region.layout().partition(log).isMerged()) {
       return splits.mayDelete(region.layout(), region.layout().partition(log));

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the state of a split's child from another replica, if this node has missed the fork or
- * lost the child's files. A replay can't help, because the child got its first rows from its
- * parent's files, and no log has them. Used by one thread; blocks.
+ * Fetches the state of an <b>orphan</b> from another replica. An orphan is the child of a split
+ * that has no rows on this node, because the node has missed the fork or lost the child's files. A
+ * replay can't help, because the child got its first rows from its parent's files, and no log has
+ * them. Used by one thread; blocks.
  */
 final class OrphanRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanRecovery.class);
@@ -28,7 +29,7 @@ final class OrphanRecovery {
   private final PartitionLogs logs;
   private final Ticker ticker;
 
-  /** By log. */
+  /** By log, until when the next attempt must wait. */
   private final Map<Integer, TimeLimit> pauses = new HashMap<>();
 
   OrphanRecovery(PartitionLogs logs, Ticker ticker) {
@@ -65,7 +66,9 @@ final class OrphanRecovery {
     LOG.warn(
         "partition {} lacks the rows of its split; fetching its state from {}", orphan, leader);
     try (StateSource state = logs.fetch(orphan, leader)) {
-      // A state from before the purge is useless. One that is ahead keeps its pieces for a retry.
+      // The log must be able to continue from the state. So an empty state, or one from before the
+      // log's purge, is discarded. A state that is ahead of this member's commit index is not used
+      // yet, but its pieces are kept for a retry.
       if (state.position().equals(LogPosition.START)
           || logs.purgeableUpTo(log).isAfter(state.position())) {
         state.discard();
@@ -77,7 +80,10 @@ final class OrphanRecovery {
     }
   }
 
-  /** False while Raft may still install a state, which would include the orphans. */
+  /**
+   * Whether this member has applied entries and is in touch with its group. Until then Raft may
+   * still install a whole state, which would include the orphans.
+   */
   private static boolean isFollowing(Group<?> group) {
     MemberStatus status = group.status();
     return status.appliedIndex() >= 0 && !(status.role() instanceof MemberStatus.Disconnected);

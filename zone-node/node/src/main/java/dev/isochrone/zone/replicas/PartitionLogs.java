@@ -46,15 +46,28 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Joins the Raft groups of this node's partitions. Partitions with a common log have one group,
- * which is joined once all of them are open. Used by one thread.
+ * Connects this node's partitions to their Raft logs. Partitions with a common log share one Raft
+ * group, and the log has the number of its first partition.
+ *
+ * <p>A log opens in three steps: {@code beginOpening} lists its partitions, each replica adds
+ * itself through its {@code factory}, and {@code start} joins the group once all are open. During a
+ * division, the directory may already name another log for a partition, so {@code logOf} goes by
+ * the node's {@link LogNotes}.
+ *
+ * <p>Used by one thread.
  */
 final class PartitionLogs {
 
-  /** A common log, and the exports that keep its entries. */
+  /**
+   * A shared log, and the states that are being sent to other members. The log keeps the entries
+   * that follow those states.
+   */
   private record Common(SharedLog log, ActiveExports exports) {}
 
-  /** Ratis asks for a state that could not be fetched again after a few seconds. */
+  /**
+   * How long a failed fetch of a state counts as recent. Ratis repeats such a fetch after a few
+   * seconds.
+   */
   private static final Duration FETCH_RETRIED_WITHIN = Duration.ofMinutes(1);
 
   private final NodeParts node;
@@ -64,13 +77,13 @@ final class PartitionLogs {
   /** The common logs, by number. */
   private final Map<Integer, Common> commonLogs = new HashMap<>();
 
-  /** By partition, when a state could last not be fetched; written by any thread. */
+  /** By partition, the last time that fetching its state failed; written by any thread. */
   private final Map<Integer, Long> failedFetches = new ConcurrentHashMap<>();
 
   /** By partition. */
   private final Map<Integer, StateTransfer> fetchers = new HashMap<>();
 
-  /** Those whose partitions are being opened. */
+  /** The logs whose partitions are being opened, by number. */
   private final SortedMap<Integer, Common> opening = new TreeMap<>();
 
   /**
@@ -287,7 +300,11 @@ final class PartitionLogs {
     start(next, common);
   }
 
-  /** A replica that moves here has no vote yet. Any other may be needed for the majority. */
+  /**
+   * Counts the progress of a fetch. If the replica is only moving here, the fetch gives way to
+   * requests, because it has no vote yet. Any other replica may be needed for the majority, and
+   * fetches at full speed.
+   */
   private void onFetched(PartitionEntry partition, int bytes) {
     LongWork.Task task = node.work().resume("copy of partition " + partition.id(), "bytes");
     task.add(bytes);
@@ -297,6 +314,7 @@ final class PartitionLogs {
     }
   }
 
+  /** The first partition of a log, which stands for the log. */
   private PartitionEntry first(int log) {
     return currentRegion.get().layout().partition(log).withLog(log);
   }

@@ -20,12 +20,14 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Derives from the cluster directory what the logs of a region's partitions must contain.
+ * Derives from the cluster directory the {@link LogPreamble} of each partition of a region: the
+ * facts that its log must contain before it takes writes, such as its identity, its peers and the
+ * rules of the tables.
  *
- * @param region its origin never changes
- * @param newest supplies its newest layout and moves
- * @param formatLevel empty without controllers; then an operator can use the id of a removed table
- *     again
+ * @param region the region as of the node's start; its origin never changes
+ * @param newest supplies the region's newest layout and moves
+ * @param formatLevel empty without controllers. An operator can then use the id of a removed table
+ * again, so the preamble does not declare any ids as dropped
  */
 public record Preambles(
     RegionEntry region, Supplier<RegionEntry> newest, Optional<IntSupplier> formatLevel) {

@@ -5,13 +5,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows a polling thread down while it finds no work, because each wake-up costs an idle node more
- * than the poll. Only that thread calls {@link #after}.
+ * Slows a polling thread down while it finds no work, because on an idle node the wake-ups cost
+ * more than the polls. Only that thread calls {@link #after}.
  */
 final class QuietWait {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** Work often follows work after a few polls. */
+  /**
+   * How many polls without work follow each other quickly before the pauses begin. More work often
+   * follows soon after work.
+   */
   private static final int QUICK_POLLS = 50;
 
   private final Semaphore wakeUps = new Semaphore(0);

@@ -23,10 +23,16 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLimits {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLimits.class);
 
-  /** Enough for members that run. One that is away fetches the state when it is back. */
+  /**
+   * How many entries a log keeps for lagging members while the disk is full. That is enough for
+   * members that run. A member that is away fetches the state when it is back.
+   */
   private static final long KEPT_ENTRIES_ON_FULL_DISK = 64;
 
-  /** Without writes only the caches change, and they can wait for this many calls. */
+  /**
+   * How many calls of {@code divide} in a row may do nothing because the demand is unchanged.
+   * Without writes only the caches change, and they can wait.
+   */
   private static final int SKIPPED_DIVISIONS_MAX = 15;
 
   private final NodeId self;
@@ -85,7 +91,11 @@ final class ReplicaLimits {
     }
   }
 
-  /** A log is purged up to its checkpoint, so it grows to twice the entries between two of them. */
+  /**
+   * Limits the length of the logs. A log is purged only up to its checkpoint, so it grows to twice
+   * the entries between two checkpoints. The stores therefore get half of the limit as their
+   * interval.
+   */
   private void limitLogs(int logs, List<PartitionStore> stores) {
     long entries = budget.logEntries(logs);
     boolean isDiskFull = disk.isFull();

@@ -69,8 +69,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, holds and closes this node's partition replicas and their replication links. One thread at
- * a time opens and closes replicas; all other methods are thread-safe, except {@link #tick}.
+ * Opens, holds and closes this node's partition replicas and their replication links, and runs
+ * their periodic work. Replicas that share a Raft log open and close together. {@link LogMover}
+ * decides when that happens after the start.
+ *
+ * <p>One thread at a time opens and closes replicas; all other methods are thread-safe, except
+ * {@link #tick}.
  */
 public final class ReplicaManager implements LocalReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
@@ -90,7 +94,10 @@ public final class ReplicaManager implements LocalReplicas {
 
   private final NodeParts context;
 
-  /** Outlasts the region's removal: by an older layout, the node would delete or open replicas. */
+  /**
+   * The last entry of this region that a directory had. It stays in use after the region's removal,
+   * because an older layout would make the node delete or open replicas.
+   */
   private volatile RegionEntry lastRegion;
 
   private final PartitionLinks.Context linkContext;
@@ -110,7 +117,8 @@ public final class ReplicaManager implements LocalReplicas {
   private final Map<Integer, OpenReplica> retiredReplicas = new ConcurrentHashMap<>();
 
   /**
-   * The partitions whose logs have dismissed this node, until {@link LogMover} opens them again.
+   * The partitions whose Raft groups have told this node that it is no member, until {@link
+   * LogMover} opens them again.
    */
   private final Set<Integer> dismissed = ConcurrentHashMap.newKeySet();
 
@@ -190,6 +198,7 @@ public final class ReplicaManager implements LocalReplicas {
     return Maps.filterKeys(openReplicas, partition -> partition < ids);
   }
 
+  /** This region, including the child of a split that is planned but not in the layout yet. */
   private RegionEntry planned() {
     return SlotChanges.withPlannedChild(region());
   }
@@ -239,10 +248,10 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
-   * Adds the children of new splits to a running log. A child waits for its parent's conversion,
-   * and the split waits for the child.
+   * Adds the children of new splits to a running log. A child is not opened while its parent's
+   * store is still being converted to runs, and the split waits for the child.
    *
-   * @return false if the log must be opened again instead
+   * @return false if the log must be closed and opened again instead
    */
   boolean tryOpenChildren(int log) throws IOException {
     for (PartitionEntry child : logs.sharing(log)) {
@@ -250,6 +259,8 @@ public final class ReplicaManager implements LocalReplicas {
           && find(child.parent()).stream()
               .allMatch(parent -> parent.store().runStatus().isConverted())) {
         Path files = context.data().partition(child.id());
+        // Only a new, empty fork can join a running log. Any other child may have a state, and the
+        // running log has skipped its entries.
         if (!child.isForked() || Files.exists(files)) {
           return false; // It may have a state, and the log has skipped its entries.
         }
@@ -458,8 +469,9 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
-   * Whether purging can't have left so large a log. Checkpoints leave up to twice their interval;
-   * the factor covers those that take long.
+   * Whether the log is so large that purging must be failing. A healthy log has up to twice the
+   * bytes between two checkpoints. The limit is four times that interval, to allow for slow
+   * checkpoints.
    */
   private boolean isLogTooLarge(OpenReplica open, Map<GroupId, Long> logSizes) {
     long unpurgedMax = UNPURGED_ENTRIES_MAX * context.config().group().entryBytesMax();
@@ -476,8 +488,9 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
-   * What this node reports to its controllers. The last applied log entry of each replica is
-   * committed and on this node's disk, because Ratis commits nothing here that it has not synced.
+   * What this node reports to its controllers. It reports the last applied entry of each replica.
+   * That entry is committed and on this node's disk, because Ratis commits nothing here that it has
+   * not synced.
    */
   public ControllerLink.Report report() {
     SortedMap<Integer, LogPosition> applied = new TreeMap<>();
@@ -556,7 +569,10 @@ public final class ReplicaManager implements LocalReplicas {
     active().forEach(open -> open.links().tick());
   }
 
-  /** The replicas that need periodic work: all while rows change their regions. */
+  /**
+   * The replicas that need periodic work: those that are not idle, or all of them during a
+   * relocation, failover or departure.
+   */
   private List<OpenReplica> active() {
     Directory current = directory;
     boolean areRowsMoving =
@@ -568,7 +584,10 @@ public final class ReplicaManager implements LocalReplicas {
         .toList();
   }
 
-  /** DDL needs none, and quick polls would slow it down. */
+  /**
+   * Whether a new directory may require copies of rows, so that the thread that copies should poll
+   * quickly. DDL needs no copies, and quick polls would slow it down.
+   */
   private boolean mayNeedCopies(Directory next) {
     return next.relocation().isPresent()
         || !next.departures().equals(directory.departures())
@@ -581,14 +600,17 @@ public final class ReplicaManager implements LocalReplicas {
         openReplicas.values().stream().map(OpenReplica::replica).toList());
   }
 
-  /** Whether the partition's outbox has got the rows that learners need for these departures. */
+  /**
+   * Whether the partition's outbox has got all rows that other regions must newly store because of
+   * these departures.
+   */
   public boolean hasHandedOver(int partition, List<Departure> departures) {
     OpenReplica open = openReplicas.get(partition);
     return open != null && open.links().hasHandedOver(departures);
   }
 
   /**
-   * The slots for which this node has finished the stage of a relocation that began at this
+   * The slots for which this node has finished the relocation's stage that began at this home
    * version.
    */
   public List<SlotRange> relocatedSlots(int homeVersion) {
@@ -643,10 +665,12 @@ public final class ReplicaManager implements LocalReplicas {
     boolean lacksKey = context.replicaContext().keys().isAwaited();
     return openReplicas.entrySet().stream()
         .filter(open -> firstOfLog(open.getKey()) == open.getKey())
-        // A restart brings a follower no key. A leader without it must make way, though.
+        // While the node waits for an encryption key, watch only leaders. A restart would not bring
+        // a follower the key, but a leader without it must make way.
         .filter(open ->
             !lacksKey || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
-        // The others stop a member that has left its group.
+        // Leave out members that have left their group or are leaving it. The other members stop
+        // them, which is no fault.
         .filter(open -> !dismissed.contains(open.getKey()))
         .filter(open ->
             region

@@ -111,7 +111,11 @@ public final class ReplicaStores {
     return FormatFeature.RUNS.isOn(context.data().formatLevel());
   }
 
-  /** With other columns in its rule, an index can have entries in all slots. */
+  /**
+   * Whether a table is an index whose store may omit the tuple entries, which order rows by key
+   * across slots. That needs an index with its entries in few slots. If its home rule has other
+   * columns than the region column, it can have entries in all slots.
+   */
   private boolean isIndex(int tableId) {
     return FormatFeature.INDEXES_WITHOUT_TUPLES.isOn(context.data().formatLevel())
         && context

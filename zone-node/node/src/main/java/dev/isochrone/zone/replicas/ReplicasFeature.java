@@ -21,8 +21,8 @@ public final class ReplicasFeature implements NodeFeature {
   private static final Duration DISK_CHECK_PAUSE = Duration.ofSeconds(1);
 
   /**
-   * The controllers record a report at the node's next one, so they know after a minute at most how
-   * far a log reached.
+   * The time between two reports to the controllers. They record a report when the node's next one
+   * arrives, so they know how far a log has reached after a minute at most.
    */
   private static final Duration REPORT_PAUSE = Duration.ofSeconds(25);
 
@@ -33,7 +33,10 @@ public final class ReplicasFeature implements NodeFeature {
   private final Supplier<Set<NodeId>> answering;
 
   /**
-   * The supplier names further nodes that have answered since the last report to the controllers.
+   * Creates the feature.
+   *
+   * @param answering supplies further nodes that have answered this one since the last report to
+   * the controllers
    */
   public ReplicasFeature(NodeParts node, ReplicaManager replicas, Supplier<Set<NodeId>> answering) {
     this.answering = answering;

@@ -38,13 +38,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the region's split or merge as far as this node leads its partitions. The next leader
- * continues from the logs alone. Used by one thread.
+ * Carries out the region's split or merge, as far as this node leads its partitions. In both, a
+ * <b>giver</b> stops serving some slots, and a <b>taker</b> continues with their rows. In a split
+ * the parent gives to a new child; in a merge the child gives back to the parent.
  *
- * <p>In a split, each replica first sums up the digest of the child's slots. In a merge, the parent
- * first copies the child's rows. The rows are served meanwhile. Then the layout changes, and the
- * partition that loses the slots, the giver, logs GIVE. A split continues with FORK, ADOPT, BEGIN
- * and RELEASE, and a merge with a last SYNC, ABSORB and TAKE: see {@link SplitStep}.
+ * <p>The slow work comes first, while the giver still serves the rows. In a split, each replica
+ * sums up the digest of the child's slots ({@link SlotSum}). In a merge, the parent copies the
+ * child's rows ({@link RowSync}). Then the layout changes, which is the <b>hand-over</b>, and the
+ * giver logs GIVE. A split continues with FORK, ADOPT, BEGIN and RELEASE, and a merge with a last
+ * SYNC, ABSORB and TAKE: see {@link SplitStep}. A split without FORK, as at earlier format levels,
+ * copies its rows like a merge.
+ *
+ * <p>{@code next} derives each step from the directory and the logs, so the next leader can
+ * continue. Used by one thread.
  */
 public final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);
@@ -87,7 +93,7 @@ public final class SplitRunner {
   /** Present while this node's replica of a parent prepares its fork. */
   private Optional<SlotSum> sum = Optional.empty();
 
-  /** Whether that replica leads, and its sum is complete. */
+  /** Whether this node's replica of the parent leads, and its sum is complete. */
   private boolean mayFork;
 
   public SplitRunner(
@@ -112,8 +118,8 @@ public final class SplitRunner {
   }
 
   /**
-   * Whether this node may delete its replica of a partition that has merged. On an older disk, the
-   * parent lacks its rows.
+   * Whether this node may delete its replica of a partition that has merged: only once its replica
+   * of the parent has taken the rows. On an older disk, the parent may still lack them.
    */
   public boolean mayDelete(Layout layout, PartitionEntry merged) {
     return progress(layout.mergeTarget(merged).id())
@@ -122,8 +128,9 @@ public final class SplitRunner {
   }
 
   /**
-   * The log whose move this node shall end now, so that the slots change hands. It waits while the
-   * giver could not give them at once.
+   * The log whose move this node shall end now; empty if there is none. Ending that move changes
+   * the layout, so that the slots change hands. That waits until the preparation is complete, and
+   * the giver could give the slots at once. The log is the parent's, which has the lower id.
    */
   public Optional<Integer> findHandOver(RegionEntry region) {
     return SlotChanges.findCopy(region.moves())
@@ -138,7 +145,10 @@ public final class SplitRunner {
     return SlotChanges.findCopy(region.moves()).or(() -> find(region.layout()));
   }
 
-  /** Looks at the logs themselves, because a replica's plan may be older than the layout. */
+  /**
+   * The split or merge that the layout already has, but this node's replicas have not finished. It
+   * looks at the replicas' logged state, because a replica's plan may be older than the layout.
+   */
   private Optional<Transfer> find(Layout layout) {
     Optional<PartitionEntry> merging = layout.merging();
     if (merging.isPresent()) {
@@ -177,7 +187,10 @@ public final class SplitRunner {
     }
   }
 
-  /** After the walk the copy has to outrun the writes, and then they wait for it. */
+  /**
+   * Counts the progress of a copy. It gives way to requests only during its first walk over the
+   * rows. After that it has to outrun the writes, and in the end the writes wait for it.
+   */
   private void onCopied(SplitStep.Sync step, LongWork work) {
     LongWork.Task task =
         work.resume(
@@ -221,6 +234,9 @@ public final class SplitRunner {
     return afterGive(giver.get(), taker.get());
   }
 
+  /**
+   * Whether the parent has not given the child its slots yet, or has given them and not forked yet.
+   */
   private static boolean isYetToFork(PartitionReplica parent, int child) {
     SplitProgress split = parent.metadata().parts().split();
     return split.partitions() <= child
@@ -230,12 +246,15 @@ public final class SplitRunner {
             .isPresent();
   }
 
-  /** Whether this node has a forked child that is empty, and that no entry of its log will fill. */
+  /**
+   * Whether the child of a fork is an orphan on this node: it is empty, and no entry of its log
+   * will fill it, because its parent will not fork any more.
+   */
   public boolean isOrphan(PartitionEntry child) {
     return child.isForked()
         && replicas
             .apply(child.id())
-            // The parent first, because a fork changes it last.
+            // Read the parent's state before the child's, because a fork changes the parent last.
             .filter(own ->
                 replicas
                     .apply(child.parent())
@@ -246,7 +265,11 @@ public final class SplitRunner {
             .isPresent();
   }
 
-  /** Followers sum, too, or they would have to while they apply the fork. */
+  /**
+   * Advances the sum of the child's slots, and returns FORK once the parent has logged GIVE and
+   * this node leads. Followers compute the sum too, or they would have to do so while they apply
+   * the fork.
+   */
   private Optional<Step> fork(RegionEntry region, PartitionReplica parent) {
     log(transfer.giver(), "sums the rows of partition " + transfer.taker());
     if (parent.isLeader() && given(parent).isPresent()) {
@@ -257,7 +280,8 @@ public final class SplitRunner {
         sum.get().advance(SlotSet.of(givenSlots(region, parent).orElseThrow()))
             && parent.isLeader();
     return given(parent)
-        // Otherwise the whole log would wait for the flush of GIVE.
+        // Propose FORK only once GIVE is flushed. Otherwise the whole log would wait for that
+        // flush.
         .filter(given -> mayFork && !given.giver().applied().isAfter(parent.durable()))
         .map(given -> new Step(parent, new SplitStep.Fork(given.partition()), () -> {}));
   }
@@ -280,7 +304,10 @@ public final class SplitRunner {
         .map(step -> new Step(taker, step, () -> {}));
   }
 
-  /** Once the layout has merged the slots, only the giver's GIVE tells them apart. */
+  /**
+   * The slots that change hands, which are the child's. Once the layout has merged them into the
+   * parent's, only the giver's GIVE still says which they are; empty until it is applied.
+   */
   private Optional<List<SlotRange>> givenSlots(RegionEntry region, PartitionReplica giver) {
     Layout layout = SlotChanges.withPlannedChild(region.layout(), region.moves());
     PartitionEntry child = layout.partition(Math.max(transfer.giver(), transfer.taker()));
@@ -305,10 +332,15 @@ public final class SplitRunner {
     return !taker.store().isFull();
   }
 
+  /** What the giver has recorded with its GIVE to this taker; empty before GIVE. */
   private Optional<SplitProgress.SlotTransfer> given(PartitionReplica giver) {
     return giver.metadata().parts().split().transfer().filter(this::isForTaker);
   }
 
+  /**
+   * The next step after GIVE: the taker adopts the rest of the giver's state until it serves the
+   * slots. After that, the parent of a split removes what it has given away.
+   */
   private Optional<Step> afterGive(PartitionReplica giver, PartitionReplica taker) {
     Optional<SplitProgress.SlotTransfer> given = given(giver);
     if (given.isEmpty()) {
@@ -321,6 +353,8 @@ public final class SplitRunner {
               + transfer.taker());
     }
     if (!isTaken(taker)) {
+      // In a merge, the parent must first know all tables, departures and home versions that the
+      // child knew at its GIVE.
       boolean isReady =
           !transfer.isMerge() || taker.metadata().knowsDirectoryOf(given.get().giver());
       return taker.isLeader() && hasRoom(taker) && isReady ? adopt(giver, taker) : Optional.empty();
@@ -392,7 +426,10 @@ public final class SplitRunner {
     }
   }
 
-  /** Empty until the giver has flushed the entry that gave the slots away. */
+  /**
+   * Reads from the giver's flushed store. Empty until the giver has flushed the entry that gave the
+   * slots away.
+   */
   private <T> Optional<T> read(PartitionReplica giver, Function<SlotTransferReader, T> reading) {
     try (KvSnapshot store = giver.store().flushed()) {
       return PartitionMetadataCodec.isInstalling(store)

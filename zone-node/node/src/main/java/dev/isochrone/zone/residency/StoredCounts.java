@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Counts a replica's records of a table by the domain to which their keys belong. It reads the
- * store, and trusts no rule by which they should have come there. Not thread-safe; blocks on the
- * disk.
+ * Counts a replica's rows, tombstones and conflict records of a table by the residency domain to
+ * which their keys belong, for a check of residency. It reads what the store really has, and does
+ * not rely on the rules that should keep foreign rows out. Not thread-safe; blocks on the disk.
  */
 public final class StoredCounts {
   private static final int CONFLICTS_AT_ONCE = 64;
@@ -49,8 +49,8 @@ public final class StoredCounts {
   }
 
   /**
-   * Counts whole slots, until it has about so many records. Returns the slot at which to continue;
-   * empty after the last one.
+   * Counts whole slots, until it has about this many records. Returns the slot at which to
+   * continue; empty after the last slot, when it has also counted all conflict records.
    */
   public Optional<Slot> add(PartitionStore store, Slot first, long recordsMax) {
     Optional<Slot> next = Optional.empty();

@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  */
 public record Answers(
     AnswerHeader.Served served, HybridClock clock, IntFunction<Optional<NodeEntry>> leaders) {
-  /** The part of a request's time that is left for the way of the answer. */
+  /** The most of a request's time that is reserved for the answer's way back. */
   private static final Duration ANSWER_TIME_MAX = Duration.ofMillis(500);
 
   /** When to answer at the latest, so that the answer arrives before the caller gives up. */

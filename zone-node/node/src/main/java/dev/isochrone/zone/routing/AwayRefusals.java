@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 
 /** The refusals for regions that can't be reached, and how long they are worth repeating. */
 public final class AwayRefusals {
-  /** The region may just have returned, and the next probe would show that. */
+  /**
+   * How long a request is repeated although its region is away. The region may just have returned,
+   * and the next probe would show that.
+   */
   private static final Duration REPEATS_MAX = Duration.ofMillis(600);
 
   private static final String AWAY =
@@ -30,7 +33,10 @@ public final class AwayRefusals {
     return refusal.code() == RefusalCode.HOME_UNREACHABLE && refusal.message().endsWith(AWAY);
   }
 
-  /** Limits the repeats of a request that begins now, if its region is away. */
+  /**
+   * Wraps a test for repeating a request that begins now. The result also gives up after a short
+   * time if the refusal says that the region is away.
+   */
   public static Predicate<Refusal> impatient(Predicate<Refusal> isWorthRepeating, Ticker ticker) {
     TimeLimit limit = TimeLimit.in(REPEATS_MAX, ticker);
     return refusal -> isWorthRepeating.test(refusal) && !(isAway(refusal) && limit.isExpired());

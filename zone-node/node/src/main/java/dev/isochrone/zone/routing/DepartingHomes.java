@@ -10,15 +10,18 @@ import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
-/** Recognises rows that are between two homes. */
+/**
+ * Recognises rows that are changing regions because of a departure or a relocation, while a
+ * replica's log and the node's directory may disagree on how far that has come.
+ */
 public final class DepartingHomes {
 
   private DepartingHomes() {}
 
   /**
-   * Whether a region of the directory departs. The log of a local partition can know that first.
-   * The caller may even know that this region is the new home, so it must not be sent to the old
-   * one.
+   * Whether a region is departing, according to the directory or to the log of a local partition,
+   * which can know it first. A caller must then not be sent to that region: it may already know
+   * that this region is the new home.
    */
   public static boolean isDeparting(
       Region home, Directory directory, Optional<PartitionReplica> replica) {
@@ -31,8 +34,9 @@ public final class DepartingHomes {
 
   /**
    * Whether a replica may lack rows that were handed over to its region, although its frontiers
-   * have passed them. The replica has these rows once its log has the removal of the departed
-   * region, or the switch of the relocation. The end of a relocation can take rows away again.
+   * have passed the times of these rows. The replica has them once its log has the removal of the
+   * departed region, or the same stage of the relocation as the directory. The last stage of a
+   * relocation can also take rows away.
    */
   public static boolean mayLackRows(
       TableSpec table, Directory directory, PartitionReplica replica) {

@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a region that joined later from serving rows before it has their first copy. A read would
- * miss rows that have existed for years, and a write would replace them unseen. The same holds for
- * copies that a region gets when another one is removed, and for tables that were loaded while it
- * was away. Thread-safe.
+ * Keeps a replica from serving rows that its region has not received yet. A region that has joined
+ * the cluster later must first get a copy of all rows. Until then, a read would miss rows that have
+ * existed for years, and a write would replace them unseen. Reads are also refused while rows are
+ * arriving because another region was removed, or because a table was loaded while this region was
+ * away. Thread-safe.
  */
 public final class FirstCopy {
 
@@ -37,7 +38,10 @@ public final class FirstCopy {
   private final RowRouter router;
   private final ReplicaStaleness staleness;
 
-  /** Partitions whose log has all copies. That spares each write the look at all frontiers. */
+  /**
+   * The partitions that are known to have the rows of all regions, so that their writes need not
+   * check all frontiers again.
+   */
   private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
 
   public FirstCopy(RowRouter router, ReplicaStaleness staleness) {
@@ -45,7 +49,9 @@ public final class FirstCopy {
     this.staleness = staleness;
   }
 
-  /** Refuses a read until the replica has the rows of the regions that write this one. */
+  /**
+   * Refuses a read until the replica has the rows of all regions that may have written this row.
+   */
   public Optional<Refusal> checkRead(LocatedRow row, PartitionReplica replica) {
     if (DepartingHomes.mayLackRows(row.table(), router.directory(), replica)
         || DepartingHomes.isAtAnotherStage(row.table(), row.directory(), replica.metadata())) {

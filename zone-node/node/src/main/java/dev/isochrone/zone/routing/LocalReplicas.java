@@ -7,7 +7,10 @@ import java.util.Optional;
 public interface LocalReplicas {
   Optional<PartitionReplica> find(int partition);
 
-  /** The same without a replica that has yet to receive its first state: it has no rows. */
+  /**
+   * Like {@code find}, but leaves out a replica that has yet to receive its first state, and so has
+   * no rows.
+   */
   default Optional<PartitionReplica> findReadable(int partition) {
     return find(partition)
         .filter(replica -> replica.isLeader() || replica.metadata().identity().isPresent());

@@ -70,10 +70,11 @@ public record LocatedRow(
   }
 
   /**
-   * Refuses a write that a former home may have applied already: its caller names no home, so the
-   * write may have been forwarded there, and its session is older than the move.
+   * Refuses a write that a former home may have applied already. That is possible if the caller
+   * names no home, so that an earlier attempt may have been forwarded to the former home, and the
+   * caller's session is older than the move.
    *
-   * @param offsetMax of the clock that dated the session
+   * @param offsetMax how far the clock that dated the session can be ahead
    */
   public Optional<Refusal> checkSessionAfterMove(
       RequestHeader header, PartitionReplica leader, Duration offsetMax) {

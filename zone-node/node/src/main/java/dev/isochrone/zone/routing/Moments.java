@@ -33,12 +33,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides which moments of the past this node's replicas can serve. Thread-safe; never blocks.
+ * Decides which moments of the past this node's replicas can serve. The <b>floor</b> is where a
+ * replica's history begins, and the {@link SafeTime} is the time up to which it has all versions
+ * for good. A read as of a moment gets:
  *
  * <pre>
  *   HISTORY_GONE  |  served  |  waits briefly, then STALE  |  CLOCK_BEHIND
  *               floor    safe time                  now + offset-max
  * </pre>
+ *
+ * <p>A failover also hides the moments between its cut and the cut's end, because they may show
+ * parts of transactions. Thread-safe; never blocks.
  */
 public final class Moments {
   private static final Duration POLL = Duration.ofMillis(10);
@@ -53,6 +58,7 @@ public final class Moments {
           "a large commit is writing the table, and this replica lacks the history of its rows; try again when it has ended",
           Duration.ofMillis(200));
 
+  /** The tables that a staged commit or load has ever written. */
   private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> STAGED =
       SqlTables.select(table -> new Visibility(table).lastStep().isAfter(HlcTimestamp.MIN));
 
@@ -94,7 +100,10 @@ public final class Moments {
           : List.of();
     }
 
-    /** Rows that have moved don't name a removed region as their former home. */
+    /**
+     * The cuts of removed regions. Rows that have moved no longer name a removed region as their
+     * former home, so in a table with moved rows all these cuts count.
+     */
     private Stream<Cut> cutsOfRemovedRegions() {
       return directory.overrides().versions().cuts().stream()
           .filter(cut ->
@@ -104,10 +113,11 @@ public final class Moments {
   }
 
   /**
-   * The moments that a replica can serve for some rows; none if floor is after safe.
+   * The moments that a replica can serve for some rows: from {@code floor} to {@code safe}, and
+   * none if {@code floor} is later.
    *
    * @param isCopying the replica still copies history, so its floor may fall
-   * @param cuts these hide moments in between
+   * @param cuts the cuts of failovers, which hide some of the moments in between
    */
   public record Span(HlcTimestamp floor, HlcTimestamp safe, boolean isCopying, Set<Cut> cuts) {
     public static final Span NONE = new Span(HlcTimestamp.MIN, HlcTimestamp.MIN, false, Set.of());
@@ -121,7 +131,10 @@ public final class Moments {
           Sets.union(cuts, other.cuts).immutableCopy());
     }
 
-    /** Whether it has a moment. MAX stands for the newest versions of a whole copy. */
+    /**
+     * Whether the replica can serve a moment. MAX stands for the newest versions, which it can
+     * serve if it has any safe time.
+     */
     public boolean canServe(HlcTimestamp moment) {
       return safe.isAfter(HlcTimestamp.MIN)
           && (moment.equals(HlcTimestamp.MAX) || check(moment).isEmpty());
@@ -220,7 +233,8 @@ public final class Moments {
   /** The moments that a replica can serve now. Call it before reading the rows. */
   public Span span(Rows rows, PartitionReplica replica) {
     TableSpec table = rows.table();
-    // Before the floor: a copy that ends in between must not make a high floor look final.
+    // Read this before the floor. Otherwise a copy that ends in between would make the old, high
+    // floor look final.
     boolean isCopying = replica.store().history().isCopying(table.id());
     Visibility visibility = new Visibility(table);
     HlcTimestamp safe =

@@ -9,8 +9,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The kept tables that truncations, loads and rewrites of a table have replaced. Readers get their
- * past under the name and the grants of that successor. Pure.
+ * Finds the <b>predecessors</b> of a table. A truncation, load or rewrite replaces a table by a new
+ * one, its <b>successor</b>, and keeps the old one as a dropped table. A read as of an earlier
+ * moment goes to that predecessor, under the name and the grants of the successor. Pure.
  */
 public record Predecessors(Directory directory, TableSpec successor) {
 
@@ -27,7 +28,7 @@ public record Predecessors(Directory directory, TableSpec successor) {
         .orElse(successor);
   }
 
-  /** Whether a table is a predecessor whose rows the successor's readers may have. */
+  /** Whether a dropped table is a predecessor whose rows the successor's readers may read. */
   public boolean isReadable(TableSpec kept) {
     return kept.dropped().isPresent()
         && successor.dropped().isEmpty()
@@ -37,7 +38,10 @@ public record Predecessors(Directory directory, TableSpec successor) {
         && !isDerived();
   }
 
-  /** Grants and prefixes depend on names, homes and keys. */
+  /**
+   * Whether both tables have the same name, key and placement, and the successor keeps history.
+   * Otherwise the successor's grants and key prefixes could mean other rows in the predecessor.
+   */
   private boolean isReadAlike(TableSpec kept) {
     return kept.undropped().name().equals(successor.name())
         && kept.key().equals(successor.key())
@@ -45,7 +49,11 @@ public record Predecessors(Directory directory, TableSpec successor) {
         && successor.attributes().hasHistory();
   }
 
-  /** Earlier indexes and materialized views may have values of erased rows, but no mark for it. */
+  /**
+   * Whether the successor is an internal table such as an index, or a materialized view. Their
+   * predecessors are never readable, because they may have values of erased rows without being
+   * marked for it.
+   */
   private boolean isDerived() {
     return successor.attributes().links().isInternal()
         || directory.tables().values().stream()

@@ -61,7 +61,8 @@ public record Redirects(NodeId self, RowRouter router) {
   /** Completes the refusal of a request for rows with this home and slot. */
   public Refusal complete(Refusal refusal, RequestHeader header, Region home, Slot slot) {
     if (refusal.code() == RefusalCode.NO_LEADER && header.noForward()) {
-      // Waiting does not help at a node without a replica: it never learns of the leader.
+      // The caller must not wait for a leader at a node without a replica, because such a node
+      // never learns of the leader. Send it to a replica.
       List<NodeEntry> replicas = router.replicas(router.localRegion(), slot, header.id());
       return replicas.isEmpty() || replicas.stream().anyMatch(this::isSelf)
           ? refusal
@@ -79,7 +80,11 @@ public record Redirects(NodeId self, RowRouter router) {
         findEndpoint(refusal, header, home, slot));
   }
 
-  /** A replica of the slot, in the region that can help if that has one. */
+  /**
+   * The address of a replica of the slot, preferably in the region that the refusal names, then in
+   * the home, then in any region. If this node itself is at fault, it prefers another node, first
+   * in this region.
+   */
   private Optional<Endpoint> findEndpoint(
       Refusal refusal, RequestHeader header, Region home, Slot slot) {
     boolean isFaultOfNode =

@@ -33,7 +33,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Computes how stale this node's replicas may be. Thread-safe; never blocks. */
+/**
+ * Computes how stale this node's replicas may be, and whether they have all that a session has
+ * seen.
+ *
+ * <p>The <b>writers</b> of a row are the regions whose writes a replica may still lack: usually
+ * just the row's home, but also former homes during a move, and all holders of a multi-master
+ * table. The replica has each writer's changes up to some time, and the oldest of these times gives
+ * the staleness. For example, if the replica has the writes of the home eu-west up to 300 ms ago,
+ * the staleness is 300 ms.
+ *
+ * <p>Thread-safe; never blocks.
+ */
 public final class ReplicaStaleness {
   private static final Optional<Duration> FRESH = Optional.of(Duration.ZERO);
 
@@ -51,8 +62,8 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * Records that partitions got no writes. Ignores regions that depart, because other regions take
-   * over their rows, unknown ones, and senders whose clock is too far ahead.
+   * Records that partitions got no writes. Ignores notices of unknown regions, of senders whose
+   * clock is too far ahead, and of departing regions, because other regions take over their rows.
    */
   public void onIdleNotice(IdleNotice notice) {
     Directory current = directory.get();
@@ -97,7 +108,10 @@ public final class ReplicaStaleness {
         : writersOf(row.table());
   }
 
-  /** The same for the rows of a home. A fenced node may have missed a failover to any region. */
+  /**
+   * The regions of which a replica may lack writes to the rows of a home. That is all regions if
+   * this node is without its region lease, because it may have missed a failover to any of them.
+   */
   public Collection<Region> writersOf(Ownership ownership, Home home) {
     Directory located = ownership.directory();
     boolean isFenced = fence.check(located.overrides().versions().current()).isPresent();
@@ -105,10 +119,11 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * The maximum staleness of a replica for a row. Writers and their frontiers come from one state,
-   * because a frontier that has passed a freeze says nothing about rows that moved there.
+   * The maximum staleness of a replica for a row. The writers and their frontiers must come from
+   * the same state of the replica. A later frontier may have passed a freeze, and then says nothing
+   * about rows that this freeze has moved to another region.
    *
-   * @param confirmed the replica is the confirmed leader, and owns the row if this is its home
+   * @param confirmed the replica is the confirmed leader, and may serve the row if this is its home
    */
   public Optional<Duration> staleness(LocatedRow row, PartitionReplica replica, boolean confirmed) {
     if (confirmed && row.isHomed() && row.home().region().equals(localRegion)) {
@@ -147,9 +162,9 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * Whether the replica has a copy of the rows of these regions. It has none, or a part of one,
-   * until regions that are older than its own have sent all their rows. Younger ones had no rows
-   * when this region began.
+   * Whether the replica has the first copy of the rows of these regions. A region that joins gets
+   * all rows of the older regions, and has no frontier of such a region until that copy is
+   * complete. Younger regions had no rows when this region began, so they don't count.
    */
   public boolean hasCopy(Collection<Region> writers, PartitionReplica replica) {
     Directory current = directory.get();
@@ -161,13 +176,14 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * Whether the replica may lack rows with which a table was published. It would show a part of
-   * them, or none, instead of an earlier state. A load has reached all regions that it waited for.
+   * Whether the replica may lack rows with which a load or rewrite has published a table. It would
+   * then show only some of the rows, or none, instead of an earlier state. That is possible only in
+   * a region for which the load did not wait.
    */
   public boolean lacksLoad(TableSpec table, Home home, PartitionReplica replica) {
     HomeVersions versions = directory.get().overrides().versions();
-    // A region is a home of its multi-master tables, so only its failover lets their fences skip
-    // it.
+    // A region is a home of its multi-master tables, so their loads wait for it unless it is failed
+    // over.
     boolean mayBeSkipped =
         table.placement().locality().isHomed()
             ? !home.region().equals(localRegion) && versions.mayHaveMissedFences(localRegion)
@@ -211,8 +227,9 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * Refuses a read on a confirmed leader if its session has seen a move that the node has not, and
-   * may have seen a write of the row's next home.
+   * Refuses a read on a confirmed leader if the session has seen a move of homes that this node
+   * does not know yet, and the leader lacks writes that the session has seen. One of those could be
+   * a write at the row's next home.
    */
   public Optional<Refusal> checkSession(
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
@@ -242,7 +259,7 @@ public final class ReplicaStaleness {
         token.homeEpoch() > located.overrides().versions().current()
             ? located.regions().keySet() // The rows may have moved anywhere.
             : writers.apply(replica.metadata());
-    // A freeze that arrives in between adds writers.
+    // Compute the writers again, because a freeze that has arrived meanwhile may have added some.
     return isCaughtUp(counted, replica, token.seen(), confirmed)
         && counted.containsAll(writers.apply(replica.metadata()));
   }
@@ -293,8 +310,9 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * The time before which the replica has all acknowledged writes of the region. A write that was
-   * under way then may have an earlier timestamp, so sessions can't use it.
+   * The time before which the replica has all acknowledged writes of the region, counting idle
+   * notices. A write that was under way at that time may get an earlier timestamp, so this serves
+   * for the staleness, but not for sessions.
    */
   private HlcTimestamp freshUpTo(Region writer, PartitionMetadata metadata) {
     Optional<Origin> origin = directory.get().region(writer).map(RegionEntry::origin);

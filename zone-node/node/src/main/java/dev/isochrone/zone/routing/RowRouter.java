@@ -83,7 +83,10 @@ public final class RowRouter {
         .fold(table -> locate(current, table, form), Outcome::<LocatedRow>refused);
   }
 
-  /** The same for a read, which may ask for a moment before its table was replaced. */
+  /**
+   * Locates the row of a read. A read as of a moment before its table was replaced gets the row of
+   * the predecessor.
+   */
   public Outcome<LocatedRow> locate(ReadRequest read) {
     Directory current = directory.get();
     return TableLookup.find(current, localRegion.region(), read.table(), read.header().routedBy())
@@ -149,8 +152,9 @@ public final class RowRouter {
   }
 
   /**
-   * The same for a read. This node names the columns of the answer, so the leader must not have a
-   * newer definition.
+   * Sends a read to the leader of the row's partition in the region. For a table of SQL, it adds
+   * this node's schema version to the request. This node translates the answer into columns, so the
+   * leader must refuse if it has a newer definition.
    */
   public CompletableFuture<Outcome<ReadAnswer>> forward(
       LocatedRow row, Region region, ReadRequest request, TimeLimit deadline) {
@@ -183,9 +187,9 @@ public final class RowRouter {
   }
 
   /**
-   * The same for any region.
+   * Refuses rows that must not be in the given region; empty if they may.
    *
-   * @param home that of the rows; empty for any rows of the table
+   * @param home the home of the rows; empty for any rows of the table
    */
   public static Optional<Refusal> checkResidency(
       Directory directory, TableSpec table, Optional<Region> home, Region region) {

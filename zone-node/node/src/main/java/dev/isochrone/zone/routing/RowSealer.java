@@ -20,9 +20,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Seals the documents of subjects before they reach a log, and opens them for readers. Everything
- * in between handles only ciphertext. So destroying a subject's key makes all copies unreadable,
- * and replicas can still replay their logs. Thread-safe; never blocks.
+ * Encrypts the documents of subjects, which is called <b>sealing</b>, before they reach a log, and
+ * opens them for readers. Everything in between handles only ciphertext. So destroying a subject's
+ * key makes all copies unreadable, and replicas can still replay their logs. Thread-safe; never
+ * blocks.
  */
 public record RowSealer(SubjectKeys keys) {
   public static final RowSealer NONE = new RowSealer(SubjectKeys.NONE);
@@ -88,18 +89,21 @@ public record RowSealer(SubjectKeys keys) {
         : Optional.of(keys.key(subject).orThrow().open(row, sealed));
   }
 
-  /** A row that was written before its subject is plain, but is hidden like the sealed ones. */
+  /**
+   * Whether the row belongs to an erased subject. That also hides a row that was written before its
+   * subject was created, and so is not sealed.
+   */
   public boolean isErased(StoredKey row) throws FormatException {
     return keys.subjects().ofRow(row).filter(Subject::isErased).isPresent();
   }
 
-  /** The same as a document. */
+  /** Like {@code open}, but returns the decoded document. */
   public Optional<Document> document(StoredKey row, RowVersion version)
       throws FormatException, RefusedException {
     return decode(open(row, version));
   }
 
-  /** The same for a payload that is not stored yet. */
+  /** Opens and decodes a payload that is not stored yet. */
   public Optional<Document> document(StoredKey row, Bytes payload)
       throws FormatException, RefusedException {
     return decode(open(row, payload));
@@ -112,9 +116,10 @@ public record RowSealer(SubjectKeys keys) {
   }
 
   /**
-   * Opens the row that a failed condition shows. If that is not possible, it shows none.
+   * Opens the current row that the refusal of a failed condition contains. If that is not possible,
+   * the refusal loses the row.
    *
-   * @param anyRow of the write; its rows share their partition key, and so their subject
+   * @param anyRow any key of the write; its rows share their partition key, and so their subject
    */
   public Refusal openCurrentRow(StoredKey anyRow, Refusal refusal) {
     Optional<Document> shown = refusal.current().flatMap(Refusal.CurrentRow::document);

@@ -15,9 +15,12 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a client gets the present columns of SQL, or the stored documents, as a backup
- * needs them. Only the port for clients translates; servers exchange stored documents. Thread-safe;
- * never blocks.
+ * Creates the {@link ShownRows} that translate the rows of a request. SQL renames, drops and adds
+ * columns without rewriting rows, so a table's present columns can differ from the fields of its
+ * stored documents. Most clients get the columns; a backup needs the stored documents.
+ *
+ * <p>Only the port for clients translates; servers exchange stored documents. Thread-safe; never
+ * blocks.
  */
 public final class RowViews {
   private final Supplier<Directory> directory;
@@ -31,14 +34,15 @@ public final class RowViews {
   }
 
   /**
-   * Whether a request uses the columns of SQL. Packed documents have stored fields unless the
-   * request asks for columns, because the backups of 0.3.0 read packed documents.
+   * Whether a request uses the columns of SQL instead of stored fields. That is the default once
+   * the format level allows it. But a request for packed documents gets stored fields unless it
+   * asks for columns, because the backups of 0.3.0 read packed documents.
    */
   public boolean isByColumn(boolean asksForColumns, boolean isPacked) {
     return asksForColumns || (!isPacked && FormatFeature.SQL_COLUMNS.isOn(formatLevel.getAsInt()));
   }
 
-  /** Call it before the request reads its rows. */
+  /** Prepares the translation of a request's rows. Call it before the request reads them. */
   public ShownRows open(TableName table, boolean isByColumn) {
     return open(table, Optional.empty(), isByColumn);
   }

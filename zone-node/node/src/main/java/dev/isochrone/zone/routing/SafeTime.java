@@ -10,12 +10,13 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.stream.Stream;
 
 /**
- * Computes the safe time of a replica: it has every version of some rows up to that time, and no
- * other can follow. It is the least resolved time of the regions that may write the rows. The past
- * of a multi-master table is that of this region's copy, which waits for no other region.
+ * Computes the <b>safe time</b> of a replica for some rows: the replica has every version of them
+ * up to that time, and no earlier version can still arrive. It is the least resolved timestamp of
+ * the regions that may write the rows. The past of a multi-master table is that of this region's
+ * copy, so it waits for no other region.
  *
- * <p>Closed timestamps, frontiers and idle notices don't count, because a prepared transaction
- * commits below them. Thread-safe; never blocks.
+ * <p>Closed timestamps, frontiers and idle notices don't suffice, because a prepared transaction
+ * can still commit with an earlier time. Thread-safe; never blocks.
  */
 record SafeTime(RowRouter router, ReplicaStaleness staleness) {
 
@@ -47,7 +48,10 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
         .orElse(HlcTimestamp.MIN);
   }
 
-  /** This region's own freeze does not wait for its prepared transactions, which write later. */
+  /**
+   * The regions that may write the rows of a home. That includes this region if it is a former
+   * home: its own freeze does not wait for its prepared transactions, which may still write.
+   */
   private Stream<Region> writers(Ownership ownership, Home home) {
     return Stream.concat(
         staleness.writersOf(ownership, home).stream(),

@@ -28,13 +28,23 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tells which homes a scan must ask. Pure. */
+/**
+ * Works out which homes can have the rows of a range, so that a scan need not ask all regions. Also
+ * tells whether two tables place equal keys alike. Pure.
+ *
+ * <p>A table's rule gives each row a home, often by the <b>value</b> of one column. Moves override
+ * that at three levels: all rows that the rule gives to one region, all rows with one value, or a
+ * single partition key. For example, the rule puts the country {@code FR} into eu-west, and one
+ * French customer has moved to us-east. A scan with the prefix {@code FR} must then ask both
+ * regions. The directory knows moved values and keys only by <b>tokens</b>, which are hashes.
+ */
 public final class ScannedHomes {
   private ScannedHomes() {}
 
   /**
-   * The regions that may be home to rows of a range. Refused with {@code NO_HOME} if the rule gives
-   * the first column of its prefix none.
+   * The regions that may be home to rows of a range. That is all homes of the table, unless the
+   * range's prefix begins with the home column. Refused with {@code NO_HOME} if the rule gives that
+   * value no home.
    */
   public static Outcome<SortedSet<Region>> ofRange(
       Directory directory, TableSpec table, ScanRange range) {
@@ -64,8 +74,8 @@ public final class ScannedHomes {
   }
 
   /**
-   * The same for a reader in a region. A range that names no home ends at the border of the
-   * region's residency domain.
+   * The homes of a range for a reader in a region. With residency by home, a range whose prefix
+   * implies no home covers only the reader's residency domain.
    */
   public static Outcome<SortedSet<Region>> ofRange(
       Directory directory, TableSpec table, ScanRange range, Region reader) {
@@ -80,19 +90,25 @@ public final class ScannedHomes {
         : all;
   }
 
+  /** Whether the first column of the key alone decides the home. */
   private static boolean isHomeFirst(TableSpec table) {
     return table.placement().rule().columns().equals(table.key().subList(0, 1));
   }
 
   /**
-   * The home of a value, and those of the keys that may have moved out of it. If the directory
-   * lacks the value of a key, only its former homes tell: it has once had the same home as its
-   * value.
+   * The home of a value, and the homes of the moved keys that may have this value. The directory
+   * does not always record the value of a moved key. Then only the homes tell: a key has once had
+   * the same home as its value, so it can have this value only if their present and former homes
+   * overlap.
+   *
+   * @param value the token of the value
+   * @param former the former homes of the value
    */
   private static SortedSet<Region> withMovedKeys(
       Directory directory, TableSpec table, Bytes value, Region home, Set<Region> former) {
     Set<Region> visited = Sets.union(former, Set.of(home));
-    // A removal erases a region from all former homes, even if it joins again.
+    // The former homes may be incomplete. For example, a removal erases a region from all of them,
+    // even if it joins again.
     boolean knowsFormerHomes =
         directory.departures().isEmpty()
             && directory.joinedLater().isEmpty()

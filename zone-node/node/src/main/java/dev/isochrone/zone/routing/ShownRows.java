@@ -16,25 +16,32 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Translates the rows that one request reads, by the newest definition of their table. Tables of
- * SQL have homes, so their rows have no siblings.
+ * Translates the rows that one request reads from their stored fields to the SQL columns of their
+ * table, by the table's newest definition. It leaves siblings as they are.
  *
  * @param before the directory before the rows were read
- * @param table finds the table as the request does
+ * @param table finds the table in a directory as the request does
+ * @param isByColumn false if the caller gets the stored documents unchanged
  */
 public record ShownRows(
     RowViews views,
     Directory before,
     Function<Directory, Optional<TableSpec>> table,
     boolean isByColumn) {
-  /** Pages are cut by their stored size, and must still fit into a message when they are shown. */
+  /**
+   * By how much a page may grow in translation. Pages are cut by their stored size, and must still
+   * fit into a message afterwards.
+   */
   private static final int PAGE_GROWTH_BYTES_MAX = 1 << 20;
 
   private static final Refusal REPLACED =
       Refusal.later(
           RefusalCode.NOT_READY, "another table has taken the name during the read", Duration.ZERO);
 
-  /** Reduces the number of rows in a page, for which 0 means the server's maximum. */
+  /**
+   * Reduces the wanted number of rows in a page, so that the page can't grow too much. A wanted
+   * number of 0 means the server's maximum.
+   */
   public int pageRows(int wanted) {
     if (!isByColumn || wanted < 0 || viewIn(before).isEmpty()) {
       return wanted;
@@ -44,7 +51,11 @@ public record ShownRows(
     return Math.min(wanted == 0 ? Integer.MAX_VALUE : wanted, PAGE_GROWTH_BYTES_MAX / growth);
   }
 
-  /** Calls {@code translate} only if the rows need it. */
+  /**
+   * Translates the result of a read; calls {@code translate} only if the rows need it. Refuses if
+   * another table has taken the name during the read, because it is then unknown to which
+   * definition the rows belong.
+   */
   public <T> Outcome<T> show(Outcome<T> read, BiFunction<T, ColumnView, T> translate) {
     if (!isByColumn) {
       return read;

@@ -33,10 +33,11 @@ public final class TableLookup {
   }
 
   /**
-   * The same for a scan or feed.
+   * Finds the table of a scan or feed.
    *
-   * @param isAsStored whether the caller reads documents as they are stored. A backup does so with
-   *     all tables, and needs the empty parent of partitions, too
+   * @param isAsStored whether the caller reads documents as they are stored, as a backup does. A
+   * backup reads all tables, so this also accepts a table with {@code PARTITION BY}, which has no
+   * rows of its own
    */
   public static Outcome<TableSpec> find(
       Directory directory,
@@ -49,7 +50,10 @@ public final class TableLookup {
         : find(directory, self, name, routedBy);
   }
 
-  /** A partitioned table would seem to be empty. */
+  /**
+   * Refuses a table with {@code PARTITION BY}. Its SQL partitions have its rows, so it would seem
+   * to be empty.
+   */
   private static Outcome<TableSpec> requireOwnRows(TableSpec table) {
     return SqlTables.isPartitioned(table)
         ? Outcome.refused(

@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * Merges the pages of several sources by key. A row is ready once each source has ended or was read
- * up to the row's key. A source is read again only after its rows are taken, so the merge holds one
- * page of each. Not thread-safe.
+ * Merges the pages of several sorted sources by key. A row is <b>ready</b> once each source has
+ * ended or was read up to the row's key. For example, if source A was read up to key 7 and B up to
+ * 4, the rows up to 4 are ready, and then B is {@code due} for its next page. A source is read
+ * again only after its rows are taken, so the merge holds one page of each. Not thread-safe.
  *
  * @param <S> the sources, which share no key
  * @param <R> the rows
@@ -27,7 +28,7 @@ public final class KeyMerge<S, R> {
   private final NavigableMap<Bytes, R> rows;
   private final Set<S> unread;
 
-  /** How far the sources were read that have more rows. */
+  /** For each source that has more rows, the key up to which it was read. */
   private final Map<S, Bytes> reached = new HashMap<>();
 
   private Optional<Bytes> position = Optional.empty();

@@ -23,7 +23,7 @@ import java.util.Optional;
  * A scan and the location of its rows.
  *
  * @param directory the one in which the rows were located
- * @param segment the current segment of the scan in this region
+ * @param segment the stretch of slots, within one partition of this region, that the scan reads now
  */
 record LocatedScan(
     Directory directory,
@@ -38,7 +38,8 @@ record LocatedScan(
 
   /** The keys that are left of a scan in the order of the primary key. */
   StoredKeyRange keysInOrder(ScanDirection direction) {
-    // Within a partition key both orders are the same, and rows are cheaper by slot.
+    // Within a partition key, the order by slot equals the order by key, and reading by slot is
+    // cheaper.
     StoredKeyRange keys =
         place.partitionKey().isPresent() ? place.keys() : request.range().byTuple(table.id());
     return request
@@ -48,7 +49,10 @@ record LocatedScan(
         .orElse(keys);
   }
 
-  /** Whether its filter applies. Indexes know only the present, and yield keys in stored order. */
+  /**
+   * Whether the scan's filter is applied. A filter uses indexes, which know only the present and
+   * yield keys in stored order. So a scan of the past or in key order ignores it.
+   */
   boolean isFiltered() {
     return !request.filter().isEmpty() && moment().isEmpty() && request.order().isEmpty();
   }
@@ -97,8 +101,8 @@ record LocatedScan(
   }
 
   /**
-   * A region of the scanned rows' residency domain, if the table has several and the scan names
-   * one.
+   * A region in the residency domain of the scanned rows: their home if they have one, or else any
+   * region of the domain that the scan names. Empty if there is neither.
    */
   Optional<Region> regionOfDomain() {
     return home()

@@ -25,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks a range of a replica's rows as of a time, in the range's order. Scans, transactions and
- * SQL's fragments all read through it. It skips ranges that are known to have only tombstones. It
- * stops at every other stored key, also at one without a row for this reader, so that callers can
- * bound their work. Blocks on the disk; not thread-safe.
+ * SQL's fragments all read through it. It goes through the keys in a snapshot of the store, and
+ * looks into history for each row that has changed since that time.
+ *
+ * <p>It skips ranges that are known to have only tombstones. It stops at all remaining stored keys,
+ * even if {@link #row} then has no row for this reader, so that callers can bound their work.
+ * Blocks on the disk; not thread-safe.
  */
 public final class RowCursor {
   /** Chooses the keys whose rows a reader sees. */
@@ -39,7 +42,8 @@ public final class RowCursor {
   /**
    * What cursors read, while the snapshot is open.
    *
-   * @param times by the id of a table. The snapshot must have all versions up to that time
+   * @param times the time as of which to read, by the id of the table. The snapshot must have all
+   * versions up to that time
    * @param showsTombstones whether tombstones count as rows, as transactions of 0.3.0 expect
    */
   public record Source(
@@ -59,10 +63,14 @@ public final class RowCursor {
   private final Source source;
   private final ReadTime time;
   private final RowHistory.Reader history;
+  /** Reads the rows of a hidden patch as of the patch's start. */
   private final RowHistory.Reader beforePatch;
   private final Filter filter;
 
-  /** The stamps of multi-master rows don't tell since when this region has them. */
+  /**
+   * Whether this reads the past of a multi-master table. Each row then needs a look into history,
+   * because its stamp does not tell since when this region has it.
+   */
   private final boolean isPastOfCopy;
 
   private final PeekingIterator<KeyedRow> stored;
@@ -125,8 +133,9 @@ public final class RowCursor {
   }
 
   /**
-   * Covers the deletions on which the answers of {@link #hasKey} and {@link #row} have depended so
-   * far. It may cover others of the table too, but none after the time of the read.
+   * A summary of the deletions on which the answers of {@link #hasKey} and {@link #row} have
+   * depended so far. It may include other deletions of the table, but none after the time of the
+   * read.
    */
   public Tombstones passed() {
     return hidden.plus(skipped.get());

@@ -45,9 +45,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open scan that returns its rows page by page. Each segment is read from one snapshot, and a
- * scan holds one snapshot at a time. Not thread-safe; callers must serialize access. Reads may
- * block on the disk.
+ * An open scan that returns its rows page by page. It reads one {@link ScanSegment} after the
+ * other, each from one snapshot of its partition, and holds one snapshot at a time. Not
+ * thread-safe; callers must serialize access. Reads may block on the disk.
  */
 public final class Scan implements AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -57,7 +57,12 @@ public final class Scan implements AutoCloseable {
   private final Runnable onClose;
   private volatile OpenSegment segment;
   private RowCursor rows;
+  /**
+   * The deletions that the scan has passed in earlier segments, which the session must count as
+   * seen.
+   */
   private Tombstones ofEarlierSegments = Tombstones.NONE;
+  /** Whether a page has been returned since the present segment was opened. */
   private boolean isPositionReported;
   private long remainingRows;
   private boolean isFinished;
@@ -227,7 +232,9 @@ public final class Scan implements AutoCloseable {
         remainingRows--;
         header = withSeen(header, encoded.get());
       } else if (header.seen().isPresent() && params.contains(rows.newest().key())) {
-        // A deletion that came by a copy or a relay can be beyond the frontier of its origin.
+        // The session has seen this row's absence. The header must name the version explicitly,
+        // because a deletion that came by a copy or a relay can be later than the frontier of its
+        // origin.
         header = header.withSeen(rows.newest().row().version());
       }
       examinedRows++;
@@ -241,6 +248,7 @@ public final class Scan implements AutoCloseable {
         rows.hasKey()
             ? rows.last().map(key -> token(after(key)))
             : segment.segment().next().map(first -> token(new ResumeToken.AtSlot(first)));
+    // One part of a merged scan returns a single page; the merge asks again for more.
     isFinished = token.isEmpty() || remainingRows == 0 || params.part().isPresent();
     return new ScanPage<>(header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
   }
@@ -333,7 +341,7 @@ public final class Scan implements AutoCloseable {
         RefusalCode.CORRUPT, "records of this replica are corrupt; continue at another replica");
   }
 
-  /** The memtables that are in memory only for scans like this one. Thread-safe. */
+  /** The flushed memtables that this scan's snapshot still keeps in memory. Thread-safe. */
   List<Memtable> flushedMemtables() {
     return segment.snapshot().flushedMemtables();
   }

@@ -37,8 +37,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Runs the open scans of a node on a small thread pool. Thread-safe; never blocks, except for the
- * tasks passed to {@link #execute} and for {@link #close}.
+ * Opens the scans of a node, runs them on a small thread pool, and limits their number, age and
+ * memory. A scan in the order of the primary key over several partitions is a <b>merge</b>: {@code
+ * divide} splits it into one part for each partition, and each part is opened like any other scan.
+ *
+ * <p>Thread-safe; never blocks, except for the tasks passed to {@link #execute} and for {@link
+ * #close}.
  */
 public final class ScanManager implements AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
@@ -105,7 +109,10 @@ public final class ScanManager implements AutoCloseable {
     filters = others;
   }
 
-  /** The parts of a scan that must be merged; empty for a scan to {@link #open}. */
+  /**
+   * Divides a scan into parts if it must be merged from all partitions. Empty for a scan that
+   * {@link #open} serves as it is.
+   */
   public Outcome<Optional<ScanParts>> divide(ScanRequest request) {
     return (request.order().isEmpty() || request.part().isPresent())
         ? Outcome.done(Optional.empty())
@@ -156,6 +163,11 @@ public final class ScanManager implements AutoCloseable {
     return open(scan, ((Outcome.Done<ServingReplica>) serving).value(), onEnd);
   }
 
+  /**
+   * Waits until the replica may serve the scan, and then opens it on a scan thread. A leader
+   * confirms its leadership, waits for prepared transactions, and checks the region lease. A scan
+   * of the past waits for its moment.
+   */
   private CompletableFuture<Outcome<Scan>> open(
       LocatedScan scan, ServingReplica serving, Consumer<Refusal> onEnd) {
     int homeVersion = scan.directory().overrides().versions().current();
@@ -192,8 +204,8 @@ public final class ScanManager implements AutoCloseable {
   }
 
   /**
-   * Waits for the prepares that write rows of the scan, because other partitions may show their
-   * commits.
+   * Waits for the prepared transactions that write rows of the scan, because other partitions may
+   * already show their commits.
    */
   private static CompletableFuture<Optional<Refusal>> awaitDecided(
       LocatedScan scan, PartitionReplica leader) {
@@ -316,6 +328,7 @@ public final class ScanManager implements AutoCloseable {
    */
   public long limitMemory(long bytesMax) {
     List<Map.Entry<OpenScan, Scan>> newestFirst = new ArrayList<>(openScans.entrySet());
+    // The negated deadline sorts the newest scan first.
     newestFirst.sort(Comparator.comparingLong(scan -> -scan.getKey().deadline().endNanos()));
     Set<Memtable> kept = new HashSet<>();
     long keptBytes = 0;

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
  */
 record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
 
-  /** Returns a scan of the past with the level as-of and its moment, and any other one as it is. */
+  /**
+   * Gives a scan of the past a fixed moment: the one that its request or token has, or else that of
+   * a new snapshot. The result has the level as-of. A scan of the present stays as it is.
+   */
   Outcome<LocatedScan> fix(LocatedScan scan) {
     Optional<HlcTimestamp> known = scan.request().moment();
     if (!scan.level().isPast()) {
@@ -36,7 +39,10 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
         : Outcome.done(scan.asOf(known.orElseGet(() -> snapshot(scan))));
   }
 
-  /** The latest moment that all local replicas of the rows can serve. Other nodes wait for it. */
+  /**
+   * The latest moment that all local replicas of the rows can serve. Replicas on other nodes may
+   * have to wait for it.
+   */
   private HlcTimestamp snapshot(LocatedScan scan) {
     Stream<Integer> partitions =
         scan.home().isPresent()
@@ -66,8 +72,9 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
   }
 
   /**
-   * Refuses a moment that the replica can't serve. Each replica has its own history, so the caller
-   * is sent on to the home region or the leader, if there is one.
+   * Refuses a moment that the replica can't serve. Each replica has its own history, so the refusal
+   * names the home region or the leader if this replica is not that. A strong scan of the present
+   * needs history too while a patch is hidden.
    */
   Optional<Refusal> check(LocatedScan scan, PartitionReplica replica) {
     if (new Visibility(scan.table()).hiddenFrom(scan.level()).isPresent()) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scan in the order of the primary key, divided among the partitions of this region.
+ * A scan in the order of the primary key, divided into one part for each partition of this region.
  *
- * @param whole has its level, and its moment if it reads the past
+ * @param whole the undivided request, with its level, and with its moment if it reads the past
  */
 public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> parts) {
   public static final Refusal NEEDS_UPGRADE =
@@ -36,7 +36,8 @@ public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> p
   }
 
   /**
-   * False after a split or merge that only one of two nodes knows, or that came during the scan.
+   * Whether the layout has the part's partition with the same slots. False after a split or merge
+   * that only one of two nodes knows, or that came during the scan.
    */
   static boolean exists(ScanRequest.Part part, Layout layout, int tableId) {
     return layout.entries().stream()

@@ -38,7 +38,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Chooses the replica that serves a scan. Thread-safe; never blocks. */
+/**
+ * Locates the rows of a scan, chooses the local replica that may serve it, and opens its segments.
+ * If this node can't serve the scan, the refusal names a node or region that can. Thread-safe; only
+ * {@code open} reads from a store.
+ */
 final class ScanRouter {
   private final ScanManager.Context context;
   private final ScanStaleness scanStaleness;
@@ -224,8 +228,9 @@ final class ScanRouter {
   }
 
   /**
-   * No region has the rows of several domains, and those of one must not look like the whole table.
-   * So a scan names its domain, and is sent there.
+   * Checks the domain that a scan names. With residency by home, no region has the rows of several
+   * domains, and those of one domain must not look like the whole table. So a scan must name its
+   * domain, unless its partition key decides that. A scan of another domain is redirected there.
    */
   private Optional<Refusal> checkDomain(LocatedScan scan) {
     TableSpec table = scan.table();
@@ -330,7 +335,11 @@ final class ScanRouter {
     return Optional.of(Refusal.of(RefusalCode.NOT_SUPPORTED, message));
   }
 
-  /** Lets a caller wait that knows of a move that this node does not; any copy can be eventual. */
+  /**
+   * Refuses for now if the caller knows of a relocation or a move of homes that this node's
+   * directory lacks. An eventual scan need not wait for a move, because any copy can serve it.
+   * Otherwise checks the caller's routing.
+   */
   private static Optional<Refusal> checkDirectoryAndRouting(LocatedScan scan) {
     Optional<RequestHeader.RoutedBy> routedBy = scan.request().header().routedBy();
     int rule = routedBy.map(RequestHeader.RoutedBy::ruleVersion).orElse(0);
@@ -351,6 +360,7 @@ final class ScanRouter {
    * Refuses a scan that was routed by another version of the home rule or by another home epoch.
    */
   private static Optional<Refusal> checkRouting(LocatedScan scan) {
+    // The scan reads the past of a replaced table.
     if (!scan.table().name().equals(scan.request().table())) {
       return Optional.empty(); // The caller knows only the homes of the successor.
     }
@@ -373,7 +383,10 @@ final class ScanRouter {
                     + "); refresh the directory"));
   }
 
-  /** Lets a scan wait if it needs a home that departs, or was routed to that region's heir. */
+  /**
+   * Refuses for now if the rows' home is departing, and the scan either needs that home, or was
+   * routed differently, as to that region's heir.
+   */
   private Optional<Refusal> checkMoving(LocatedScan scan) {
     return scan.home()
         .filter(
@@ -424,6 +437,7 @@ final class ScanRouter {
         (scan.isFiltered() ? filters : ScanFilters.NONE)
             .select(serving.replica().store(), scan.segment().keys(), scan.request().filter());
     StoreSnapshot snapshot = selection.snapshot();
+    // Check again with the snapshot, because slots or homes may have changed meanwhile.
     Optional<Refusal> overtaken =
         checkSlots(scan, snapshot.metadata())
             .or(() ->

@@ -40,6 +40,8 @@ public record ScanSegment(int partition, StoredKeyRange keys, Optional<Slot> nex
   /** The segment that begins at this slot, for a scan over all slots. */
   public static ScanSegment at(Layout layout, StoredKeyRange keys, Slot first) {
     PartitionEntry owner = layout.owner(first);
+    // Extend the segment over the owner's slot ranges for as long as they follow each other without
+    // a gap.
     int last = first.number();
     for (SlotRange range : owner.slots()) {
       if (range.first() <= last + 1) {

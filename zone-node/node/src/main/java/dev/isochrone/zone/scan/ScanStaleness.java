@@ -54,7 +54,7 @@ record ScanStaleness(ScanManager.Context context) {
     return replicaStaleness().staleness(writers(scan, metadata, confirmed), metadata, confirmed);
   }
 
-  /** Whether this region holds copies of all scanned rows, however stale. */
+  /** Whether this region is a holder of all scanned rows, however stale its copies are. */
   boolean hasAllRows(LocatedScan scan) {
     Directory directory = context.gateway().directory();
     return scan.home()
@@ -86,7 +86,10 @@ record ScanStaleness(ScanManager.Context context) {
         : staleness(scan, replica, confirmed).filter(level::allows).isPresent();
   }
 
-  /** Refuses rows of one partition key that are at home here, but may be moving in or out. */
+  /**
+   * Refuses a scan within one partition key whose home is this region, while its rows may be moving
+   * in or out.
+   */
   Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
     return scan.home()
         .filter(home -> isHomed(scan))
@@ -96,8 +99,9 @@ record ScanStaleness(ScanManager.Context context) {
   }
 
   /**
-   * Redirects the client to the home region that all rows share. Without one, it names the heir of
-   * a failed region, because only the heir's copy does not wait for that region.
+   * A refusal that sends the client to another region with fresher rows; empty if there is none.
+   * That is the home, if all rows have the same one. Otherwise it is the heir of a failed region,
+   * because only the heir's copy does not wait for that region.
    */
   Optional<Refusal> redirectHome(LocatedScan scan) {
     Directory directory = directoryOf(scan);
@@ -230,7 +234,10 @@ record ScanStaleness(ScanManager.Context context) {
                 .toList());
   }
 
-  /** A scan of a table can last long, so each of its segments looks the homes up again. */
+  /**
+   * The directory in which to look up the homes. A scan over all partition keys can last long, so
+   * each of its segments uses the newest directory.
+   */
   private Directory directoryOf(LocatedScan scan) {
     return scan.home().isPresent() ? scan.directory() : context.gateway().directory();
   }

@@ -102,7 +102,10 @@ public final class Transactions {
     return coordinator;
   }
 
-  /** Call it before the node's ports open. */
+  /**
+   * Sets SQL's table and advisory locks, which transactions must take into account. Call it before
+   * the node's ports open.
+   */
   public void respect(NamedLocks locks) {
     namedLocks = locks;
   }
@@ -161,7 +164,10 @@ public final class Transactions {
     return participant.serve(partition, call, deadline);
   }
 
-  /** In the search for deadlocks, a connection waits for its own transactions. */
+  /**
+   * Answers what a transaction is doing, for the search for deadlocks. The id may also be that of a
+   * connection with table or advisory locks, which counts as waiting for its own transactions.
+   */
   private Reply status(TransactionId id) {
     Reply reply = coordinator.status(id);
     return reply instanceof Reply.Unknown
@@ -199,7 +205,7 @@ public final class Transactions {
     return rowGets.sum();
   }
 
-  /** The pages of ranges that they have asked it for. */
+  /** The pages of ranges that transactions have asked this node for. */
   long scans() {
     return scans.sum();
   }

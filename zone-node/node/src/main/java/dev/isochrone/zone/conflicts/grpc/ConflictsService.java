@@ -139,6 +139,10 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
         ConflictsWire::toProto);
   }
 
+  /**
+   * Lists a page. If {@code isByColumn}, the documents are translated from their stored fields to
+   * the table's present SQL columns.
+   */
   private Outcome<ConflictPage> listShown(ConflictListQuery query, boolean isByColumn) {
     ShownRows rows = views.open(query.table(), isByColumn);
     var limited =
@@ -174,6 +178,10 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
         result.header(), result.conflict().map(each -> each.shownBy(columns)));
   }
 
+  /**
+   * Adds the address of a node to ask next, if the answer is a refusal that sends the caller
+   * elsewhere.
+   */
   private <A> CompletableFuture<Outcome<A>> withEndpoint(
       CompletableFuture<Outcome<A>> answer, Outcome<RequestHeader> request) {
     return answer.thenApply(outcome ->

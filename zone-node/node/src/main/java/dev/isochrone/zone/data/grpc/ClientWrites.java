@@ -12,12 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a plain write to the gateway, or through the constraints of its table.
+ * Chooses the path of a client's write outside a transaction. If SQL defines the table, the write
+ * goes to {@link DefinedWrites}, which observes the table's constraints and indexes. Any other
+ * write goes straight to the gateway.
  *
- * @param defined empty on a node without SQL, whose leaders refuse such writes
+ * @param defined empty on a node without SQL, whose leaders refuse plain writes to tables of SQL
  */
 public record ClientWrites(Gateway gateway, Optional<DefinedWrites> defined) {
-  /** Puts or deletes rows. The caller is null for another gateway, which has seen no definition. */
+  /**
+   * Puts or deletes rows.
+   *
+   * @param caller null if another gateway has forwarded the write. That gateway has found no SQL
+   * definition of the table, so the write takes the plain path here too
+   * @param isByColumn whether the request's documents have SQL columns instead of stored fields
+   */
   CompletableFuture<Outcome<WriteAnswer>> write(
       @Nullable Caller caller, WriteRequest request, boolean isByColumn, TimeLimit deadline) {
     Optional<TableSpec> table = findDefined(request);
@@ -28,6 +36,7 @@ public record ClientWrites(Gateway gateway, Optional<DefinedWrites> defined) {
             .write(caller, table.get(), request, /* isMerge= */ false, isByColumn, deadline);
   }
 
+  /** Adds the request's fields to those of the row. Chooses the path as {@code write} does. */
   CompletableFuture<Outcome<WriteAnswer>> merge(
       @Nullable Caller caller, WriteRequest request, boolean isByColumn, TimeLimit deadline) {
     Optional<TableSpec> table = findDefined(request);

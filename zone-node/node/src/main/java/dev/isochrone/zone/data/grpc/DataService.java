@@ -165,6 +165,7 @@ public final class DataService extends DataGrpc.DataImplBase {
         AnswerWire::toOpenSession);
   }
 
+  /** Binds a new session to the caller that has opened it, if the call has a known caller. */
   private static OpenedSession bindToCaller(OpenedSession opened) {
     Caller caller = AccessInterceptor.CALLER.get();
     return caller == null
@@ -217,7 +218,8 @@ public final class DataService extends DataGrpc.DataImplBase {
 
   @Override
   public void scanInOrder(ScanInOrderRequest request, StreamObserver<ScanPage> observer) {
-    // Only the first node checks this, because the next one may learn of an upgrade's end later.
+    // Only the node that the client calls checks the format level. A node to which it forwards may
+    // learn later that the upgrade has ended.
     if (!FormatFeature.ORDERED_READS.isOn(scans.context().formatLevel().getAsInt())) {
       stats.record(
           RequestKind.SCAN, RequestOutcome.of(ScanParts.NEEDS_UPGRADE.code()), stats.nanos());
@@ -293,7 +295,10 @@ public final class DataService extends DataGrpc.DataImplBase {
     return streams.context().views().isByColumn(header.getSqlColumns(), isPacked);
   }
 
-  /** What the session had seen before a request that was answered, and so is valid. */
+  /**
+   * What the client's session had seen before the request. Call it only for a request that has
+   * succeeded, and so was valid.
+   */
   private SessionToken sessionToken(Outcome<dev.isochrone.model.request.RequestHeader> request) {
     return gateway.sessionToken(request.toOptional().orElseThrow());
   }

@@ -13,13 +13,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes plain writes through the constraints and indexes of a table that SQL defines. Never blocks.
+ * Runs plain writes to a table that SQL defines, so that its constraints and indexes hold. A plain
+ * write is a put, merge or deletion over gRPC, outside a transaction. Never blocks.
  */
 public interface DefinedWrites {
   /**
-   * Runs a plain write as a transaction. The caller must have been admitted to it.
+   * Runs a plain write as a transaction. The caller's permission for the write must have been
+   * checked before.
    *
-   * @param isMerge whether its fields are added to those of the row
+   * @param isMerge whether the request's fields are added to those of the row
    * @param isByColumn see {@link RowViews#isByColumn}
    */
   CompletableFuture<Outcome<WriteAnswer>> write(

@@ -53,12 +53,15 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     String id = request.getScan().getHeader().getRequestId();
     var order = ScanOrderWire.order(request);
     var scan = request.getScan().toBuilder();
+    // The scan must not be passed on. It still gets the forwarder, but only to fetch the parts that
+    // an ordered scan merges.
     scan.getHeaderBuilder().setNoForward(true); // The forwarder is only for the parts of a merge.
     try {
       ForwardingGateway from =
           ForwardingGatewayWire.fromProto(request.getHeader(), gateway.directory().cluster().id())
               .orThrow();
-      // The gateway has checked this, but may know an earlier table of that name.
+      // The forwarding gateway has checked residency too, but its directory may still have an
+      // earlier table of that name.
       Checks.require(
           scans
               .redirects()

@@ -36,8 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stream of operations from one client or gateway. Messages arrive on the connection's event
- * loop. Answers come from any thread; those to one log entry are sent in one message.
+ * Serves one long-lived gRPC stream, over which a client or another gateway sends reads and writes,
+ * many in each message. Messages arrive on the connection's event loop. Operations complete on any
+ * thread, and their answers are collected, so that all answers to one log entry leave in one
+ * message.
  *
  * <p>Memory is bounded: the next message is requested only while few enough operations are
  * unanswered and the caller reads its answers.
@@ -55,7 +57,10 @@ final class OperationStream {
 
   private final OperationStreams.Context context;
 
-  /** Empty for another gateway, which has checked its own caller. */
+  /**
+   * Checks the permission for each operation. Empty for another gateway, which has checked its own
+   * caller.
+   */
   private final Optional<OperationGuard> guard;
 
   private final boolean isForwarded;
@@ -64,7 +69,9 @@ final class OperationStream {
   private final Object lock = new Object();
   private final Runnable flush = this::flush;
   private final String requestId;
+  /** The header fields that the stream's opening message sets for all operations. */
   private volatile StreamHeader header = StreamHeader.EMPTY; // Written by the event loop only.
+  /** Whether the opening message asks for SQL columns instead of stored fields. */
   private volatile boolean asksForColumns; // The same.
 
   @GuardedBy("lock") private AnswerBatch batch = new AnswerBatch();
@@ -78,7 +85,7 @@ final class OperationStream {
 
   @GuardedBy("lock") private int unanswered;
 
-  /** Whether the next message has not been requested yet. */
+  /** Whether the last message is handled, but the next one has not been requested yet. */
   @GuardedBy("lock") private boolean isPaused;
 
   @GuardedBy("lock") private boolean isClosing;
@@ -169,7 +176,12 @@ final class OperationStream {
     resumeIfPossible();
   }
 
+  /**
+   * Starts the operations of a message. Writes start one by one, and all reads start together at
+   * the end.
+   */
   private void execute(List<Operation> operations, long arrivalNanos) {
+    // The three lists are parallel: one index stands for one read.
     List<Operation> reads = new ArrayList<>();
     List<RowReads.PendingRead> pendingReads = new ArrayList<>();
     List<ShownRows> shown = new ArrayList<>();
@@ -243,6 +255,10 @@ final class OperationStream {
     return new RowReads.PendingRead(read.withHeader(whole), deadline(operation, arrivalNanos));
   }
 
+  /**
+   * Whether the operation's documents have SQL columns instead of stored fields. Gateways always
+   * exchange stored fields.
+   */
   private boolean isByColumn(Operation operation) {
     return !isForwarded
         && (asksForColumns
@@ -305,7 +321,11 @@ final class OperationStream {
         answers -> answers.addWrite(operation, outcome, own.id(), sessionToken(own)));
   }
 
-  /** A few bytes can ask for a large row, so the rows of one message need a limit of their own. */
+  /**
+   * Adds the answer to a read, or refuses the read if the collected answers already fill a message.
+   * A request of a few bytes can ask for a large row, so the limit on the size of requests does not
+   * bound the answers.
+   */
   private void addRead(
       Operation operation, ReadRequest request, Outcome<ReadAnswer> read, long arrivalNanos) {
     RequestHeader own = request.header();
@@ -320,8 +340,9 @@ final class OperationStream {
   }
 
   /**
-   * Whether the caller is the Java client, one like it, or another gateway. These find endpoints
-   * and compute session tokens themselves.
+   * Whether the caller has its own copy of the directory: it is the Java client, a client like it,
+   * or another gateway. Such callers find endpoints and compute session tokens themselves, so their
+   * answers get neither.
    */
   private boolean hasDirectory(RequestHeader request) {
     return isForwarded || request.routedBy().isPresent();
@@ -360,6 +381,10 @@ final class OperationStream {
     context.responseBatch().defer(flush);
   }
 
+  /**
+   * Sends the collected answers as one message. Ends the stream if it is closing and these were its
+   * last answers.
+   */
   private void flush() {
     boolean isLast;
     synchronized (lock) {
@@ -396,6 +421,10 @@ final class OperationStream {
     }
   }
 
+  /**
+   * Requests the next message, unless too many operations are unanswered or the caller does not
+   * read its answers.
+   */
   private void resumeIfPossible() {
     synchronized (lock) {
       if (!isPaused || isEnded || unanswered >= UNANSWERED_MAX || !caller.isReady()) {

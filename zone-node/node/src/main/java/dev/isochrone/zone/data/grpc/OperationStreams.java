@@ -88,6 +88,8 @@ public final class OperationStreams implements AutoCloseable {
             return;
           }
           isIdentified = true;
+          // An opening message applies to the whole stream, so this forbids forwarding for all its
+          // operations.
           stream.receive(
               message.getOperations().toBuilder()
                   .setOpening(Operations.Opening.newBuilder().setNoForward(true))

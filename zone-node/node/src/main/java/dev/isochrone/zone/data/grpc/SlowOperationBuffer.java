@@ -100,6 +100,7 @@ final class SlowOperationBuffer {
         refusal -> OptionalInt.empty());
   }
 
+  /** A dummy request id: the request is parsed again only to find its partition. */
   private static String anyId() {
     return "slow";
   }

@@ -44,7 +44,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** {@code isochrone.v1.Erasure/Erase}, also as a step of a larger erasure. */
+/**
+ * {@code isochrone.v1.Erasure/Erase}: erases one slice of the rows with a prefix. Other nodes make
+ * the same call as a <b>step</b> of a larger erasure, which also covers related rows. Only a step
+ * may erase in a table that has indexes, foreign keys or views.
+ */
 public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {
@@ -102,6 +106,9 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     Optional<ResumeToken> resume =
         resumeToken(request.getResumeToken(), table.id(), ScanRange.of(prefix));
     TimeLimit deadline = CallDeadlines.of(node.ticker());
+    // Relatives are the tables that stem from the same original table, for example through
+    // restores. Dropped relatives may still have the erased rows, so they are marked first. Other
+    // copies that are in use are spared, and so are their predecessors.
     List<TableSpec> relatives =
         Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
     List<Long> spared = Ancestry.sparedBy(table, relatives);
@@ -115,7 +122,10 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
             outcome.map(erased -> toProto(isStep ? erased : show(table, erased), spared)));
   }
 
-  /** It need not rest: the caller asks for each slice, and that waits for all regions. */
+  /**
+   * Adds a slice to the progress that {@code status} shows. Unlike other long work, an erasure need
+   * not pause for requests: the caller asks for each slice, and each slice waits for all regions.
+   */
   private RowEraser.Erased show(TableSpec table, RowEraser.Erased slice) {
     LongWork.Task task = node.work().resume("erasure in " + table.label(), "rows");
     task.add(slice.rows());
@@ -137,7 +147,12 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     return Optional.of(token);
   }
 
-  /** Keeps the dropped ones among these tables from being undropped, one after the other. */
+  /**
+   * Marks the dropped tables among the relatives as having erased rows, which prevents their
+   * undrop. Marks one table after the other, and returns the first refusal.
+   *
+   * @param spared the copy ids, as in {@link Ancestry}, of tables that stay unmarked
+   */
   public static CompletableFuture<Optional<Refusal>> markDropped(
       NodeParts node, List<TableSpec> relatives, List<Long> spared) {
     CompletableFuture<Optional<Refusal>> all = CompletableFuture.completedFuture(Optional.empty());
@@ -176,7 +191,11 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
                             Duration.ofMillis(100)))));
   }
 
-  /** Refuses while a region may have versions that will come back as conflict records or copies. */
+  /**
+   * Refuses an erasure if the format level is too low, or during a relocation, a removal of a
+   * region, or a failover of a holder. A region may then have versions that would come back after
+   * the erasure, as conflict records or copies.
+   */
   public static Optional<Refusal> checkSettled(
       NodeParts node, Directory directory, TableSpec table) {
     if (!FormatFeature.ERASURES.isOn(node.formatLevel())) {

@@ -32,9 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * {@code isochrone.internal.v1.Departures}: answers the controller that removes a region.
+ * {@code isochrone.internal.v1.Departures}: answers the controller that removes a region. A
+ * <b>survey</b> returns this node's status. A <b>flush</b> makes a partition log the pending
+ * departures, and waits until the other regions have everything that the partition has to send.
  *
- * @param hasHandedOver whether a partition's outbox has got the rows that learners need
+ * @param hasHandedOver whether a partition has put into its outbox all rows that new holders must
+ * get because of these departures
  */
 record DeparturesService(
     RegionEntry region,
@@ -73,11 +76,15 @@ record DeparturesService(
             : Outcome.refused(wrongNode()));
   }
 
-  /** Waits until rows for new holders are in the outbox, so that the flush covers them too. */
+  /**
+   * Flushes a partition; the result is empty on success. If the request asks for it, refuses until
+   * the rows for new holders are in the outbox, so that the flush covers them too.
+   */
   private CompletableFuture<Optional<Refusal>> flush(FlushRequest request) throws RefusedException {
     DepartureFlush flush = read(request);
     PartitionReplica leader = findLeader(request);
-    // The controller does not know of a split yet. Once it does, it flushes the new partition too.
+    // The partition has been split, but the controller does not know of that yet. Refuse, so that
+    // the controller later flushes the new partition too.
     if (request.getPartitions() > 0
         && leader.metadata().parts().split().partitions() > request.getPartitions()) {
       return CompletableFuture.completedFuture(Optional.of(SPLIT));

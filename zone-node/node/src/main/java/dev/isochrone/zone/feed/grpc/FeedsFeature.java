@@ -57,7 +57,10 @@ public final class FeedsFeature implements NodeFeature {
 
   private static final Duration PART_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A part has the first change of each region, however large. */
+  /**
+   * The limit of a part's message. It is generous, because a part has the first change of each
+   * region, however large.
+   */
   private static final int PART_BYTES_MAX = 64 << 20;
 
   private static final Duration METERS_PAUSE = Duration.ofSeconds(2);
@@ -146,7 +149,8 @@ public final class FeedsFeature implements NodeFeature {
     if (!requests.tryAcquire()) {
       throw HistoryThreads.BUSY.asException();
     }
-    // Backups and clients of 0.3.0 read stored fields, whose meaning a rewrite can change.
+    // Only a consumer that reads SQL columns continues past a replacement of its table. Backups and
+    // clients of 0.3.0 read stored fields, whose meaning a rewrite can change.
     return feeds
         .read(changes.limit(request), /* followsReplacements= */ isByColumn)
         .whenComplete((outcome, failure) -> requests.release())
@@ -158,7 +162,11 @@ public final class FeedsFeature implements NodeFeature {
                     Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
   }
 
-  /** At the moment of a scan, another region's copy may have had changes that the scan lacks. */
+  /**
+   * Refuses a feed of a multi-master table that starts at a moment, unless the request names this
+   * region as the one in which the consumer scanned the table. At that moment, another region's
+   * copy may have had changes that the scan lacks, and its feed would skip them.
+   */
   private void checkCopy(ReadFeedRequest message, FeedRequest request) throws RefusedException {
     if (message.hasAfterHlc()
         && !message.getCopyRegion().equals(self.region().name())

@@ -107,7 +107,8 @@ public final class GrpcRequestForwarder implements RequestForwarder {
     @Override
     public void onAnswer(OperationAnswer operation, SharedHeader shared) {
       Outcome<WriteAnswer> read = OperationWire.writeAnswer(operation, shared, requestId);
-      // Any answer means that the write was applied, but an invalid one lacks its result.
+      // The result is a refusal although the leader sent none, so its answer could not be parsed.
+      // The write was applied, but its result is unknown.
       boolean unreadable = read instanceof Outcome.Refused<WriteAnswer> && !operation.hasRefused();
       answer.accept(
           unreadable
@@ -130,7 +131,8 @@ public final class GrpcRequestForwarder implements RequestForwarder {
     @Override
     public void onAnswer(OperationAnswer operation, SharedHeader shared) {
       Outcome<ReadAnswer> read = OperationWire.readAnswer(operation, shared, requestId);
-      // The refusal names a field of the answer, which would look like an error in the request.
+      // If the answer could not be parsed, the parser's refusal names a field of the answer.
+      // Replace it, because it would look like an error in the request.
       answer.accept(
           read instanceof Outcome.Refused<ReadAnswer> && !operation.hasRefused()
               ? Outcome.refused(

@@ -34,6 +34,7 @@ public final class PartitionLeaders {
   private final NodeId self;
   private final RegionWatch regions;
   private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
+  /** Caches the other nodes that store each partition. A new directory starts a new cache. */
   private final Function<Directory, Map<RequestForwarder.Target, List<NodeEntry>>> hosts =
       new LastResult<>(any -> new ConcurrentHashMap<>());
 
@@ -44,7 +45,8 @@ public final class PartitionLeaders {
   }
 
   /**
-   * See {@link LeaderCall}. Sends nothing to a region that is away.
+   * Sends a request to the partition's nodes in turn, until it finds the leader; see {@link
+   * LeaderCall}. Begins with the last known leader, if any. Sends nothing to a region that is away.
    *
    * @param attempt may throw {@link IllegalStateException} if the node's channels are closed
    */

@@ -170,7 +170,10 @@ public final class GossipFeature implements NodeFeature {
     return detector.answerTo(prober);
   }
 
-  /** A node of 0.2.0 can't refute a suspicion, so the node that has reached it does. */
+  /**
+   * Refutes the suspicion of a node of release 0.2.0 that has just answered. Such a node knows no
+   * gossip, and can't refute it itself.
+   */
   private synchronized List<Rumour> refutationFor(NodeId older) {
     return detector.answerTo(older).stream()
         .filter(rumour -> rumour.node().equals(older) && rumour.isSuspected())

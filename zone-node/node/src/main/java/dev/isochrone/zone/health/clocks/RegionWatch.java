@@ -20,14 +20,20 @@ import java.util.function.Supplier;
  *   state      entered by                                   each tick
  *   reachable  any answer                                   does nothing
  *   silent     a missed measurement of a clock              probes the region's next node
- *   away       ten seconds of failed probes, to all nodes   the same
+ *   away       ten seconds of failed probes, to all nodes   probes the region's next node
  * </pre>
  */
 public final class RegionWatch {
-  /** As long as a statement of SQL waits for a leader. */
+  /**
+   * How long a region must be silent to count as away. A statement of SQL waits as long for a
+   * leader.
+   */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-  /** Time alone proves nothing, because this node may have paused. */
+  /**
+   * How many probes must have failed, too. Time alone proves nothing, because this node may have
+   * paused.
+   */
   private static final int FAILURES_MIN = 15;
 
   private static final class Silence {

@@ -27,7 +27,9 @@ import java.util.stream.Collectors;
  * answer. Thread-safe; never blocks.
  */
 public final class RemoteClockMonitor {
-  /** On each side, in the order of the names. */
+  /**
+   * How many neighbours in its region a node measures on each side, in the order of their names.
+   */
   private static final int NEIGHBOURS = 4;
 
   private final NodeId self;
@@ -89,7 +91,10 @@ public final class RemoteClockMonitor {
     return targets;
   }
 
-  /** They include the members of this node's logs, whose answers say if their disks are full. */
+  /**
+   * The nodes of this region to measure: the neighbours by name, and all members of this node's
+   * logs. The members are included because their answers also say whether their disks are full.
+   */
   private List<NodeEntry> neighbours(RegionEntry own, int selfIndex) {
     Set<NodeId> members =
         own.layout().partitions().stream()
@@ -158,9 +163,12 @@ public final class RemoteClockMonitor {
   }
 
   /**
-   * Compares this node's wall clock with the clocks that were measured since it was last set.
-   * Unlike the offset in {@link #measurements}, which is for operators, the majority counts this
-   * node too: of two nodes neither can tell whose clock is wrong.
+   * Compares this node's wall clock with the other clocks, by the samples since the wall clock was
+   * last set. The result corrects the {@link SteadyClock}.
+   *
+   * <p>Unlike the offset in {@link #measurements}, which is for operators, the majority here is of
+   * all measured nodes plus this one. So with only two nodes there is none, because neither can
+   * tell whose clock is wrong.
    */
   synchronized ClockComparison compare(ClockSample.LocalTime now) {
     List<Measured.Offset> offsets = new ArrayList<>();
@@ -177,7 +185,10 @@ public final class RemoteClockMonitor {
         targets.stream().noneMatch(target -> target.region().equals(region)));
   }
 
-  /** The median, if more than half of the nodes that answered and this one are close to it. */
+  /**
+   * The median offset, if the offsets close to it are a majority. The total includes this node,
+   * hence the {@code + 1}.
+   */
   private Optional<Measured.Offset> majority(List<Measured.Offset> ascending) {
     if (ascending.isEmpty()) {
       return Optional.empty();
@@ -193,6 +204,7 @@ public final class RemoteClockMonitor {
     return near * 2 > ascending.size() + 1 ? Optional.of(median) : Optional.empty();
   }
 
+  /** Whether an offset exceeds the maximum even after its possible error is subtracted. */
   private boolean isAboveLimit(Measured.Offset offset) {
     return offset.ahead().abs().minus(offset.error()).compareTo(offsetMax) > 0;
   }

@@ -6,12 +6,14 @@ import dev.isochrone.wire.cluster.Measured;
 import java.time.Duration;
 
 /**
- * The time that a node works with: its wall clock, unless that is wrong. A single step of one
- * machine's clock would otherwise get into the logs of its partitions and stop all their replicas.
+ * The time that a node works with: its wall clock, unless that is wrong. A <b>step</b> is a jump of
+ * the wall clock by more than half of the maximum offset. If a leader's clock stepped an hour
+ * ahead, its next log entry would have that time, and all replicas of the partition would refuse
+ * writes for an hour.
  *
- * <p>The clock follows the wall clock as long as that runs with the monotonic clock. After a step
- * it continues with the monotonic clock until other nodes confirm the new time. If a majority of
- * the nodes agrees on another time than the wall clock, the clock continues from their time.
+ * <p>The clock follows the wall clock as long as that advances like the monotonic clock. After a
+ * step it continues with the monotonic clock until other nodes confirm the new time. If a majority
+ * of the nodes agrees on another time than the wall clock, the clock continues from their time.
  *
  * <p>Thread-safe; {@link #millis} never waits.
  */
@@ -36,7 +38,10 @@ public final class SteadyClock implements PhysicalClock {
   private volatile boolean confirmed;
   private volatile boolean wrong;
 
-  /** When the wall clock was last in use, or when another node could first answer. */
+  /**
+   * The start of the wait of {@code WAIT_MAX}: when the wall clock was last in use, or the last
+   * comparison in which no other node answered.
+   */
   private volatile long waitingSinceNanos;
 
   /**
@@ -121,9 +126,13 @@ public final class SteadyClock implements PhysicalClock {
   }
 
   /**
-   * Whether the wall clock counts as right although no other clock confirms it. Not while all other
-   * nodes of the region are silent: this node can't write then, and a wrong time could get into the
-   * log when they return.
+   * Whether the wall clock counts as right although no other clock confirms it. A node that is
+   * alone in its region and hears no other node trusts it at once at the start, and after a wait
+   * following a step. If other nodes answer but disagree, the node trusts it only at the start,
+   * after a wait.
+   *
+   * <p>The node never trusts it while the other nodes of its region are silent. It can't write then
+   * anyway, and a wrong time could get into the log when they return.
    */
   private boolean mayTrustWallClock(ClockComparison comparison) {
     if (!comparison.answered()) {

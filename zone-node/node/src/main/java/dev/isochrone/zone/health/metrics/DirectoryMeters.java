@@ -7,7 +7,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 
-/** Exports what no longer exists, so that alerts can tell it from what has failed. */
+/**
+ * Exports the merged partitions and the removed regions, so that alerts can tell them from those
+ * that have failed.
+ */
 final class DirectoryMeters {
   private final MultiGauge merged;
   private final MultiGauge removed;

@@ -301,8 +301,8 @@ public final class NodeMetrics {
   }
 
   /**
-   * {@code /readyz}: whether this node knows every partition's leader, and issues timestamps where
-   * it leads. It does not for some seconds after its start.
+   * {@code /readyz}: ready if this node knows the leader of each of its partitions, and its clock
+   * is not stalled where it leads. A node is not ready for some seconds after its start.
    */
   public HttpPage.Content ready() {
     List<Integer> leaderless =

@@ -15,7 +15,10 @@ public record NodeStats(RequestStats clients, RequestStats gateways, LinkStats l
     return new NodeStats(new RequestStats(ticker), new RequestStats(ticker), new LinkStats());
   }
 
-  /** The requests so far without scans, which long work makes itself. */
+  /**
+   * The number of requests so far, without scans. Long work gives way to these requests; scans
+   * don't count, because long work makes scans itself.
+   */
   public long countRowRequests() {
     return Arrays.stream(RequestKind.values())
         .filter(kind -> kind != RequestKind.SCAN)

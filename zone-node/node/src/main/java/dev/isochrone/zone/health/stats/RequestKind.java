@@ -21,7 +21,10 @@ public enum RequestKind {
   GET_EVENTUAL,
   GET_BOUNDED_STALENESS,
   GET_SESSION,
-  /** A get with a consistency that this release does not support. */
+  /**
+   * A get from several regions, a get of the past, or a get with a consistency that this release
+   * does not know.
+   */
   GET_OTHER,
   /** A scan, from the request to the last page. */
   SCAN,

@@ -28,14 +28,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** A sample of a node's requests, and the estimates that follow from it. Immutable. */
+/**
+ * A sample of the requests that a node has served recently, and the estimates that follow from it:
+ * the busiest rows and partition keys, and the load of each partition. Each sampled request has a
+ * <b>weight</b>, the number of requests that it stands for. Immutable.
+ */
 public final class RecentRequests {
   static final int ROWS_MAX = 100;
+  /** The stated error of a rate is this many standard deviations. */
   private static final double DEVIATIONS = 3;
 
   /**
-   * The greatest relative error of a key that is named: about 16 samples. Among many equally busy
-   * keys, some get a few samples by chance.
+   * A key is reported only if the error of its rate is at most this fraction of the rate, which
+   * takes about 16 samples. Among many equally busy keys, some get a few samples by chance.
    */
   private static final double ERROR_MAX = 0.75;
 
@@ -164,9 +169,9 @@ public final class RecentRequests {
   }
 
   /**
-   * The estimator of Horvitz and Thompson: each request was kept with probability 1 / weight. The
-   * error counts one more request, because a key that was seen in a quiet second may have been
-   * missed in a busy one.
+   * Estimates a rate and its error by the estimator of Horvitz and Thompson: each request was kept
+   * with probability 1 / weight. The variance counts one more request of the greatest weight,
+   * because a key that was seen in a quiet second may have been missed in a busy one.
    */
   private Rate rate(List<Request> sample) {
     double reads = 0;
@@ -181,6 +186,10 @@ public final class RecentRequests {
     return new Rate(reads / seconds, writes / seconds, DEVIATIONS * Math.sqrt(variance) / seconds);
   }
 
+  /**
+   * The first slot up to which the sample has {@code number} quarters of its weight. Weights are
+   * multiplied by 4 to avoid fractions.
+   */
   private static Slot quartile(int number, List<Request> sample) {
     long left = number * sample.stream().mapToLong(Request::weight).sum();
     for (Request request : sample.stream().sorted(Comparator.comparing(Request::slot)).toList()) {

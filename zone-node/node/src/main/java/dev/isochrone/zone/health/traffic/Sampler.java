@@ -13,8 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * they are more than {@link #EVENTS_PER_SECOND_MAX}, then half of them, then a quarter, and so on.
  * Thread-safe. An event that is not kept costs a reading of the clock and an increment.
  *
- * <p>This is Wegman's adaptive sampling (Flajolet, "On adaptive sampling", 1990), by a hash of the
- * event's number. Taking every n-th event would miss keys of a workload that repeats itself.
+ * <p>This is Wegman's adaptive sampling (Flajolet, "On adaptive sampling", 1990). An event's
+ * <b>rank</b> is the number of leading zeros in a hash of its sequence number. Each second has a
+ * <b>level</b>, and keeps the events of at least that rank: one in 2^level. Taking every n-th event
+ * instead would miss keys of a workload that repeats itself.
  */
 final class Sampler<T> {
   static final Duration WINDOW = Duration.ofSeconds(10);

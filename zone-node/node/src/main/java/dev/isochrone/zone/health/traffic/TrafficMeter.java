@@ -27,7 +27,8 @@ public final class TrafficMeter {
   private final Ticker ticker;
   private final long startNanos;
 
-  // Apart, so that many reads don't hide the writes, nor other tables those that follow users.
+  // Three separate samples, so that many reads don't crowd out the writes, and writes to other
+  // tables don't crowd out those to tables whose rows follow their users.
   private final Sampler<StoredKey> reads;
   private final Sampler<StoredKey> writes;
   private final Sampler<WriterCounts.Write> followed;
@@ -81,12 +82,15 @@ public final class TrafficMeter {
   }
 
   /**
-   * Who wrote the rows of tables that follow their users.
+   * Reports from which regions the tables that follow their users were written since the last
+   * report. The report is empty and incomplete if it is the first one, or if the sample does not
+   * reach back that far.
    *
-   * @param since where the last report ended; empty for the first one
+   * @param since where the last report ended, by this node's ticker; empty for the first one
    */
   public NodeWriters writers(Directory directory, OptionalLong since) {
     long now = ticker.nanos();
+    // Without `since`, the age is -1, which fails the test below.
     long age = now - since.orElse(now + 1);
     return age >= 0 && age <= Math.min(Sampler.WINDOW.toNanos(), now - startNanos)
         ? new NodeWriters(

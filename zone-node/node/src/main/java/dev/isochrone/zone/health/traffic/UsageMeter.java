@@ -49,12 +49,19 @@ public final class UsageMeter {
         open.values().stream().anyMatch(UsageMeter::awaitsPeers));
   }
 
+  /**
+   * Whether a split or merge of the partition should wait: it can't give slots away at once, or
+   * other regions lack too many of its changes.
+   */
   private static boolean awaitsPeers(PartitionReplica replica) {
     PartitionMetadata.OutboxMarks outbox = replica.metadata().outbox();
     return !replica.canGive() || outbox.last() - outbox.trimmed() > UNSENT_MAX;
   }
 
-  /** The number of processors respects the limits of a container. */
+  /**
+   * The fraction of the processors' time that the process has used since the last call. The number
+   * of processors respects the limits of a container.
+   */
   private double takeProcessor() {
     long now = ticker.nanos();
     long used = processorNanos();

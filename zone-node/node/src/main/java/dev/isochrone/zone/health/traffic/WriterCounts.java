@@ -26,7 +26,12 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** Counts the sampled writes of a table by the rows that would move together, without keys. */
+/**
+ * Counts the sampled writes to a table whose rows follow their users, so that the controllers can
+ * move rows to the region that writes them. It counts by the caller's region and by <b>scope</b>:
+ * the rows that would move together, which are a partition key, all rows with one home value, or a
+ * tenant. The result names scopes by tokens, which are hashes, and so contains no keys.
+ */
 final class WriterCounts {
   private final Directory directory;
   private final TableSpec table;
@@ -46,7 +51,11 @@ final class WriterCounts {
     this.paths = new ScopePaths(directory, table);
   }
 
-  /** It passes on the token and the key of each tenant. */
+  /**
+   * Counts the samples of all tables.
+   *
+   * @param onTenant takes the token and the key of each counted tenant
+   */
   static List<Writes> of(
       Directory directory, List<Sampler.Sample<Write>> samples, BiConsumer<Bytes, Key> onTenant) {
     Map<Integer, List<Sampler.Sample<Write>>> byTable =
@@ -84,7 +93,10 @@ final class WriterCounts {
     return List.copyOf(counts.values());
   }
 
-  /** The token leaves out the home, so that it outlasts a move. */
+  /**
+   * The scope of a tenant. The first part of its key is the home, which is blanked for the token,
+   * so that the token stays the same after a move.
+   */
   private ScopePath pathOfTenant(Key key) {
     Bytes token =
         HomeOverrides.of(directory.cluster().id())
@@ -94,6 +106,10 @@ final class WriterCounts {
         new ScopeId(ScopeId.Kind.KEY, token, Optional.empty()), Optional.empty(), Optional.empty());
   }
 
+  /**
+   * The rows that would move with this key: all with its home value if the table moves those
+   * together, otherwise its partition key.
+   */
   private HomeScope scope(Key key) {
     List<KeyColumn> columns = table.placement().rule().columns();
     return table.placement().followUsers().unit() == FollowUsers.Unit.HOME_VALUE
@@ -103,7 +119,10 @@ final class WriterCounts {
         : HomeScope.key(key.prefix(table.partitionKeyColumns()));
   }
 
-  /** Such a partition key would stay when its home value moves. */
+  /**
+   * Whether the partition key was given a home of its own. It would then stay behind when its home
+   * value moves.
+   */
   private boolean hasMovedAlone(Key key) {
     Map<Bytes, ?> moved = directory.overrides().byTable().get(table.id());
     return moved != null

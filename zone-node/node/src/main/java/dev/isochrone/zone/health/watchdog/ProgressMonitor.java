@@ -78,6 +78,10 @@ final class ProgressMonitor {
     return lagging.isEmpty() ? new ReplicaHealth.Healthy() : new ReplicaHealth.Lagging(lagging);
   }
 
+  /**
+   * What a leader without progress waits for, in words, if it has done its part; empty if the fault
+   * may be its own.
+   */
   private static Optional<String> findAwaited(ProgressSample sample) {
     MemberStatus status = sample.memberStatus();
     if (status.appliedIndex() < status.commitIndex()) {
@@ -95,6 +99,10 @@ final class ProgressMonitor {
     followerTimers = new HashMap<>();
   }
 
+  /**
+   * The progress of a leader that has pending work. Null if it has none or does not lead, which
+   * resets the timer.
+   */
   private static @Nullable Progress pendingWork(ProgressSample sample) {
     MemberStatus memberStatus = sample.memberStatus();
     boolean hasWork =
@@ -129,6 +137,7 @@ final class ProgressMonitor {
     return lagging;
   }
 
+  /** The applied index of a follower that knows of later committed entries; otherwise null. */
   private static @Nullable Long pendingFollowerIndex(MemberStatus memberStatus) {
     return memberStatus.role() instanceof MemberStatus.Follower follower
             && memberStatus.appliedIndex() < follower.leaderCommitIndex()

@@ -5,9 +5,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for how long a replica has not done what protects it later: flush, make checkpoints,
- * purge its log. Clients notice nothing of it until the disk is full or the node must recover. One
- * thread calls {@link #check}.
+ * Measures for how long a replica has failed in its three <b>safeguards</b>: flushing its
+ * memtables, making checkpoints, and purging its log. Clients notice such a failure only when the
+ * disk is full or the node must recover. One thread calls {@link #check}.
  */
 public final class SafeguardMonitor {
   /** A flush takes seconds, also on a busy disk. */

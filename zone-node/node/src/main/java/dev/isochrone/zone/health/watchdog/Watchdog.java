@@ -197,6 +197,8 @@ public final class Watchdog implements AutoCloseable {
   private static Missing missing(Monitor monitor, long now, MemberStatus.Role role) {
     boolean isDisconnected = role instanceof MemberStatus.Disconnected;
     long nanos = monitor.disconnected().unchangedFor(now, isDisconnected ? Boolean.TRUE : null);
+    // A replica without a leader reports at least a millisecond, because zero means that it has
+    // one.
     return new Missing(
         isDisconnected ? Duration.ofNanos(Math.max(1_000_000, nanos)) : Duration.ZERO,
         role instanceof MemberStatus.Leader leader

@@ -131,7 +131,10 @@ public record HistoryFeature(
     }
   }
 
-  /** Feeds also serve the history of the kept tables that a table has replaced. */
+  /**
+   * The ids of a table and of the dropped tables that it has replaced. Their history must be purged
+   * too, because feeds of the table still serve it.
+   */
   private static List<Integer> withPredecessors(Directory directory, int id) {
     TableIdentity identity =
         directory

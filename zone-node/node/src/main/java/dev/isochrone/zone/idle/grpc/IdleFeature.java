@@ -26,7 +26,10 @@ import java.util.function.Supplier;
 
 /** Connects a node's idle notices to its own reads and to the other nodes. Thread-safe. */
 public final class IdleFeature implements NodeFeature, NoticeRelay.Node {
-  /** In a cluster of up to so many nodes, a leader tells them all. That needs fewer messages. */
+  /**
+   * In a cluster of up to this many nodes, each leader sends its notices directly to all nodes.
+   * That needs fewer messages than the tree.
+   */
   private static final int DIRECT_NODES_MAX = 12;
 
   private final NodeParts node;

@@ -38,7 +38,11 @@ public final class IdleNoticeStreams {
     this.channels = channels;
   }
 
-  /** Sends a message to some nodes, and ends the streams to those that the cluster has lost. */
+  /**
+   * Sends a message to some nodes.
+   *
+   * @param nodes all other nodes of the cluster; streams to any further node are ended
+   */
   public void send(IdleNotices message, Collection<Endpoint> to, Set<Endpoint> nodes) {
     Threads.runUnlessStopped(channels.eventLoop(), () -> sendOnLoop(message, to, nodes));
   }

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 /** Converts idle notices to and from protobuf. Invalid ones throw IllegalArgumentException. */
 public final class IdleWire {
 
-  /** Greater ages would only take more bytes. */
+  /**
+   * The cap on the age that long-idle partitions share. A greater age would only take more bytes.
+   */
   private static final long LONG_IDLE_MILLIS_MAX = 16_000;
 
   private IdleWire() {}
@@ -36,7 +38,11 @@ public final class IdleWire {
     return IdleNotices.newBuilder().setRelayed(relayed).build();
   }
 
-  /** Partitions that changed before a time share the latest of their times, rounded up. */
+  /**
+   * Encodes a notice. A partition whose last change is before {@code longAgo} takes only one bit.
+   * All such partitions share one time: the latest of theirs, rounded up, which keeps the notice
+   * true.
+   */
   private static IdleNotices toProto(IdleNotice notice, HlcTimestamp longAgo) {
     IdleNotices.Builder message =
         IdleNotices.newBuilder()

@@ -36,9 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Lets followers learn the dead ranges of their leader, so that the first poll of a queue after an
- * election is fast. The leader sends only the bounds, and each follower reads its own tombstones
- * there. So a hint that is lost, late or wrong hides no row.
+ * Lets followers learn the <b>dead ranges</b> of their leader: ranges of keys with only tombstones,
+ * which scans can skip. A new leader that did not know them would, at the first poll of a queue
+ * table, read the tombstones of all finished jobs.
+ *
+ * <p>The leader sends only the bounds as hints, and each follower reads its own tombstones there.
+ * So a hint that is lost, late or wrong hides no row.
  */
 public final class DeadRangesFeature implements NodeFeature {
   private static final Duration PERIOD = Duration.ofSeconds(5);

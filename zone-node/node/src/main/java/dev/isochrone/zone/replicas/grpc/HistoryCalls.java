@@ -30,7 +30,10 @@ public record HistoryCalls(ClusterId cluster, NodeId self, Channels channels) {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The replicas of a partition on those of these nodes that have one and answer, except this. */
+  /**
+   * Asks these nodes, except this node itself, for the status of their history of a partition.
+   * Returns those that have a replica and answer.
+   */
   public List<HistoryFetch.Candidate> ask(
       int partition, GroupId group, Collection<NodeEntry> nodes) {
     GrpcPeerTermClient.Subject subject = new GrpcPeerTermClient.Subject(cluster, partition, group);

@@ -39,7 +39,10 @@ public record StateFetcher(
     IntConsumer onFetched)
     implements StateTransfer {
 
-  /** What fits into a request; about 100 GiB of a state. Further pieces are sent again. */
+  /**
+   * How many of the pieces that this node already has are named in a request. That is what fits
+   * into one; about 100 GiB of a state. Further pieces are sent again.
+   */
   private static final int HELD_MAX = 200_000;
 
   @Override

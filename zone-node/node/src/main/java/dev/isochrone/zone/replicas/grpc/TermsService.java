@@ -81,8 +81,8 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
   }
 
   /**
-   * The members of a group, if this node leads it, which a majority confirms after this call, and
-   * their last change is committed. Else empty.
+   * Returns the members of a group, if this node leads it, a majority confirms that after this
+   * call, and the last change of members is committed. Otherwise the set is empty.
    */
   public static CompletableFuture<Set<MemberId>> confirmed(Group<?> group) {
     Set<MemberId> members = group.settledMembers().orElse(Set.of());
@@ -120,7 +120,8 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
         answer.setNode(members.self().name()).setGroupId(GroupMembers.bytes(replica.groupId()));
       }
       if (members.replicas().find(partition).filter(replica::equals).isEmpty()) {
-        // It was closed. Its last term would confirm a leader that has been replaced since.
+        // The replica was closed. Its last term could confirm a leader that has been replaced
+        // since.
         refuse(CLOSED);
         return;
       }

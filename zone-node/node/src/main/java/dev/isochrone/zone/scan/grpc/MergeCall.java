@@ -37,8 +37,8 @@ import java.util.function.Function;
  */
 final class MergeCall {
   /**
-   * Each read is an open scan of its node, so only a quarter of the partitions, and at most so
-   * many, are read at once.
+   * The most partitions that are read at once; also at most a quarter of all. Each read takes up
+   * one of the open scans that its node allows.
    */
   private static final int READS_MAX = 8;
 
@@ -58,11 +58,14 @@ final class MergeCall {
   private final KeyMerge<ScanRequest.Part, ScanPage.Row> merge;
 
   /**
-   * Has the latest time and the greatest staleness of all pages so far, and what the session has
-   * seen in them.
+   * The header of the next page. It has the latest time and the greatest staleness of all
+   * partitions' pages so far, and a session token that covers them all.
    */
   private AnswerHeader header = AnswerHeader.newBuilder().setStalenessKnown(true).build();
 
+  /**
+   * When the first of the pages read so far becomes staler than requested; empty without a limit.
+   */
   private Optional<TimeLimit> freshUntil = Optional.empty();
   private Runnable release = () -> {};
   private int reads;

@@ -25,10 +25,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a scan that this node reads itself. When the stream is ready, the next page is read
- * on a thread of {@link ScanManager}; at most one page is read at a time. The scan is closed once
- * the stream ends, by its last page, a refusal, the caller or the node, but never while a page is
- * being read.
+ * Serves a scan over gRPC, as far as this node can read it itself. {@code serve} is the entry of
+ * all scans: it hands a scan that must be merged to a {@link MergeCall}, and a {@link
+ * ScanForwarder} continues what this node can't read.
+ *
+ * <p>When the stream is ready, the next page is read on a thread of {@link ScanManager}; at most
+ * one page is read at a time. The scan is closed once the stream ends, by its last page, a refusal,
+ * the caller or the node, but never while a page is being read.
  */
 public final class ScanCall {
 

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the next rows of a scan for a caller on this node, as a stream of gRPC would. Nothing stays
- * open afterwards. Thread-safe; never blocks.
+ * Reads the next rows of a scan for a caller on this node. It poses as the response stream of a
+ * gRPC call, so that {@link ScanCall} serves it like any client, and joins the pages that it gets
+ * into one. Nothing stays open afterwards. Thread-safe; never blocks.
  */
 public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.v1.ScanPage> {
   /** The chunk ends after the page that exceeds this size. */
@@ -36,8 +37,8 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   private ScanChunk() {}
 
   /**
-   * Returns one page with at most the request's limit of rows. A refusal after the first rows only
-   * ends it.
+   * Returns one page with at most the request's limit of rows. A refusal after the first page is
+   * not reported: the result then has the rows so far, and the token to continue.
    */
   public static CompletableFuture<Outcome<ScanPage<ScannedRow>>> read(
       ScanManager scans, ScanForwarder forwarder, RequestStats stats, ScanRequest request) {

@@ -24,10 +24,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The caller's stream of one scan. It takes pages from one source after the other, first from a
- * {@link ScanCall} or {@link MergeCall}, then from a {@link ScanRelay}, and knows how far the scan
- * has come. It counts the scan once, at its first end. Thread-safe, but only one source may use it
- * at a time.
+ * The caller's stream of one scan. It takes pages from one source after the other: first from a
+ * {@link ScanCall} or {@link MergeCall}, then from a {@link ScanRelay}. It remembers the last
+ * resume token and the number of rows, so that the next source can continue. It counts the scan in
+ * the statistics once, when the stream first ends. Thread-safe, but only one source may use it at a
+ * time.
  */
 final class ScanPages {
   private final ScanRequest request;

@@ -92,7 +92,8 @@ final class ScanRelay {
     return switch (refusal.code()) {
       case NOT_LEADER, NOT_HOME, NOT_CAUGHT_UP -> true;
       case NO_LEADER, NOT_READY, NOT_CONFIRMED, HOME_UNREACHABLE, NOT_TRUSTED -> true;
-      // Right after a page: the next partition needs a new stream, which confirms its leader.
+      // Right after a page, STALE can just mean that the next partition needs a new stream, which
+      // confirms its leader.
       case STALE -> asked.isEmpty();
       default -> false;
     };

@@ -41,8 +41,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Access}. Passwords are hashed here, so controllers and their logs never see
- * them.
+ * {@code isochrone.v1.Access}: logins, users, roles and grants. Passwords are hashed here, so
+ * controllers and their logs never see them.
+ *
+ * @param hasLegacy whether SQL has a role or privileges under a name, which a new user or role of
+ * that name would inherit
  */
 public record AccessService(
     AccessControl control,
@@ -98,7 +101,13 @@ public record AccessService(
         q -> new AccessChange.RemoveGrant(Grant.parse(q.getGrant())));
   }
 
-  /** SQL knows roles by name. The controllers answer for a name that they have already. */
+  /**
+   * Returns the name for a new user or role, unless it would inherit rights in SQL, which knows
+   * roles only by name. A name that the cluster already has passes, so that the controllers answer
+   * for it.
+   *
+   * @throws IllegalArgumentException SQL has a role or privileges for the name
+   */
   private String unclaimed(String name) {
     Preconditions.checkArgument(
         control.policy().users().containsKey(name)

@@ -30,9 +30,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a node call other nodes in the name of one of its callers, as the console does. The port for
- * servers has the services for clients, behind the same checks. It believes the caller's address,
- * certificate and login of SQL, because only servers reach it, and verifies the token itself.
+ * Lets a node call other nodes in the name of one of its callers, as the console does. The calling
+ * node describes the caller in a header. The other node's port for servers offers the services for
+ * clients, behind the same checks of access. It believes what the header says about the caller's
+ * address, certificate and SQL login, because only servers reach that port. It verifies the
+ * caller's token itself.
  */
 public record Delegations(NodeParts node, AccessInterceptor access) implements ServerInterceptor {
   private static final Metadata.Key<Delegation> HEADER =
@@ -77,7 +79,10 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
             caller.token());
   }
 
-  /** An address that has left the directory leads to this node, so that no token goes elsewhere. */
+  /**
+   * The internal address of the node with this address for clients. An address that is not in the
+   * directory leads to this node, so that the caller's token never goes to an unknown server.
+   */
   private static Address internalAddress(NodeParts node, Address forClients) {
     return Address.of(
         node.directory().get().regions().values().stream()
@@ -129,7 +134,12 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
             .map(principal -> new Identity(principal, Set.of(), region)));
   }
 
-  /** Keeps this region's rows and keys from a node outside their residency domain. */
+  /**
+   * Refuses a request for rows or keys if its answer would pass through a region outside their
+   * residency domain.
+   *
+   * @param through the region of the node that calls in the caller's name
+   */
   public static Optional<Refusal> checkBorder(NodeParts node, Demand demand, Region through) {
     Directory directory = node.directory().get();
     Region here = node.config().region();

@@ -32,11 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call with one request, whose service runs only if the request is permitted. A change also waits
- * until the audit log has it on the disk, and its result is recorded before the caller gets it.
+ * Guards a gRPC call with one request: its service runs only if the request is permitted. An
+ * administrative change also waits until its audit record is on the disk, and its result is
+ * recorded before the caller gets it. A <b>rescue</b>, which is a change that helps a node with a
+ * failing disk, starts even if its record can't be written.
  *
- * <p>gRPC starts such a service at the half-close that follows the request. So this class checks
- * the request, and holds back the half-close.
+ * <p>gRPC starts the service of such a call at the half-close that follows the request. So this
+ * class holds back the request and the half-close until the checks have passed.
  */
 final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedCall.class);
@@ -157,6 +159,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
           return;
         }
       }
+      // All demands of a request have the same audit level.
       if (demands.get(0).level() == AuditLevel.ADMIN) {
         List<AuditEvent> events =
             demands.stream()

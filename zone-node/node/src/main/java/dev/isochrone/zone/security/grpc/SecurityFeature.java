@@ -96,7 +96,10 @@ public record SecurityFeature(
     }
   }
 
-  /** Each put calls this and {@link #subjects(ControllerLink)}, so neither allocates. */
+  /**
+   * The present access policy. Each put calls this and {@link #subjects(ControllerLink)}, so
+   * neither allocates.
+   */
   private static AccessPolicy policy(ControllerLink controllers) {
     Optional<FetchedDirectory> copy = controllers.newestCopy();
     return copy.isPresent() ? copy.get().access() : AccessPolicy.NONE;

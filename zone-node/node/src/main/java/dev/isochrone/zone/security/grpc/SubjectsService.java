@@ -95,7 +95,10 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
         observer, () -> CompletableFuture.completedFuture(Outcome.done(list(request.getName()))));
   }
 
-  /** Lets SQL erase what depends on a subject's rows, before it calls {@link #forget}. */
+  /**
+   * Sets how SQL erases a subject: it first erases what depends on the subject's rows, and then
+   * calls {@link #forget}.
+   */
   public void eraseWith(Function<String, CompletableFuture<Outcome<SubjectChanged>>> byName) {
     eraser = byName;
   }
@@ -206,8 +209,10 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
     }
   }
 
+  /** Reports whether the wrapping key of an erased subject still exists, as this node sees it. */
   private void describeWrappingKey(Subject subject, SubjectStatus.Builder status) {
-    // Which regions could hold a dropped table is no longer known.
+    // For a table that is gone, it is no longer known which regions could hold it, so this region
+    // may have needed the key.
     boolean mayHaveHadIt =
         keyring.isNeeded(subject)
             || subject.scopes().stream()

@@ -24,17 +24,30 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Takes the locks of one request, in the order that all transactions use. If it fails in time, it
- * gives them back. Only {@link #cancel} may come from another thread.
+ * Takes the row locks of one request. It asks the leaders for one batch of keys after the other, in
+ * the order that all transactions use.
+ *
+ * <p>A leader waits only briefly for a locked row, for the call's <b>patience</b>, and then answers
+ * with the transactions that hold the lock. This class then registers the wait in {@link Waits},
+ * which searches for deadlocks, and asks again. If the request fails before its deadline, it gives
+ * back the locks that it has taken.
+ *
+ * <p>Only {@link #cancel} may be called from another thread.
  */
 final class Acquisition {
-  /** After this wait, others can see it, and the search for a deadlock begins. */
+  /**
+   * The patience of a batch's first call. After it, other transactions can see the wait, and the
+   * search for a deadlock begins.
+   */
   private static final Duration FIRST_PATIENCE = Duration.ofMillis(100);
 
   private static final Duration PATIENCE = Duration.ofMillis(250);
   private static final Duration PATIENCE_MIN = Duration.ofMillis(1);
 
-  /** With less time, the caller would not learn why its statement failed. */
+  /**
+   * The wait ends this long before the deadline. With less time left, the caller would not learn
+   * why its statement failed.
+   */
   private static final Duration TIME_LEFT_MIN = Duration.ofMillis(100);
 
   private final Statements statements;
@@ -42,6 +55,7 @@ final class Acquisition {
   private final Waits waits;
   private final SortedMap<StoredKey, PlacedKey> keys;
   private final LockRequest request;
+  /** The answers for the batches that are locked. Its size is the index of the next batch. */
   private final List<Reply.Locked> replies = new ArrayList<>();
 
   /** Empty if the rows must be routed again. */
@@ -160,8 +174,9 @@ final class Acquisition {
   }
 
   /**
-   * A large transaction frees a row in memory when it has stored its lock. The queue then grants
-   * that row to this request, which must not keep it.
+   * Gives back the batch's locks if a holder is a large transaction with stored locks. Such a
+   * transaction frees a row in the leader's memory once it has stored its lock. The leader then
+   * grants that row to this request, which must not keep it while the stored lock holds.
    */
   private Step<Step.Ok> leaveStored(List<TransactionId> holders) {
     List<StoredKey> asked = batches.get(replies.size()).keys();

@@ -7,7 +7,10 @@ import dev.isochrone.placement.Home;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One write in a {@link WriteBuffer}. Its fields are bare, because a buffer has very many. */
+/**
+ * One write in a {@link WriteBuffer}. Its fields are primitive or nullable instead of wrapped, to
+ * save memory, because a buffer has very many writes.
+ */
 final class BufferedWrite {
   private static final int DELETION = -1;
 

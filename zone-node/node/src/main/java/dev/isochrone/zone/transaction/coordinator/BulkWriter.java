@@ -45,17 +45,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes any number of rows into the hidden tables of a staged commit or load, or into the tables
- * that the commit patches. It sends them as sorted blocks, without locks or validation. Each key
- * may be written only once. After a refusal, any of the rows may be written. Not thread-safe;
+ * that the commit patches. It collects rows into <b>chunks</b>, sorts each chunk into one
+ * <b>block</b> for each partition, and sends the blocks without locks or validation. Each key may
+ * be written only once. After a refusal, any of the rows may have been written. Not thread-safe;
  * blocks while too many rows are unanswered.
  *
- * <p>No other writer reaches these tables, so a block can be repeated without a session. Each
- * attempt carries the home version of a directory in which its table takes this commit's rows. The
- * step that ends this state raises the version, so its freeze refuses a late attempt.
+ * <p>No other writer reaches these tables, so a block can be repeated without a session. A late
+ * repetition can't arrive after the commit has moved on, either. Each attempt carries the home
+ * version of a directory in which its table still takes this commit's rows. The step that ends this
+ * state raises the home version, so its freeze refuses the attempt.
  */
 public final class BulkWriter implements AutoCloseable {
 
-  /** The heap of the rows that are sorted together, as one chunk. The collector would copy more. */
+  /**
+   * The heap size of the rows that are sorted together as one chunk. Larger chunks would make the
+   * garbage collector copy more.
+   */
   private static final int CHUNK_BYTES = 384 << 10;
 
   private static final int ROW_HEAP_BYTES = 96;
@@ -67,7 +72,10 @@ public final class BulkWriter implements AutoCloseable {
   private static final Refusal ENDED =
       Refusals.conflict("the commit has ended, and its tables take no more of its rows");
 
-  /** Blocks the caller's thread. It may throw to end the wait. */
+  /**
+   * How the writer waits for a result. It blocks the caller's thread, and may throw to end the
+   * wait.
+   */
   public interface Patience {
     <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome);
   }
@@ -92,11 +100,12 @@ public final class BulkWriter implements AutoCloseable {
   }
 
   /**
-   * Puts a row, or deletes it if the document is empty. A patch leaves out the rows of erased
-   * subjects, because its commit is decided.
+   * Puts a row, or deletes it if the document is empty. In a patch, a row of an erased subject is
+   * skipped instead of refused, because the commit is already decided.
    *
    * @param table gives the id and the schema version. The document may have any columns
-   * @param tuple a key of the table as a {@code KeyTuple}, without the mark of a chunk
+   * @param tuple a key of the table as a {@code KeyTuple}, without the mark that the keys of large
+   * values' chunks have
    * @param document encoded, and within the limit of documents
    */
   public void write(TableSpec table, Bytes tuple, Bytes document) throws RefusedException {
@@ -116,8 +125,9 @@ public final class BulkWriter implements AutoCloseable {
   }
 
   /**
-   * The home of a row. Empty if its document must be stored under its own key, because the table
-   * may have subjects. A table gets no subject while a commit writes it.
+   * The home of a row whose document may be stored together with others. Empty if the table may
+   * have subjects, because each document is then sealed under its own row's key. A table gets no
+   * subject while a commit writes it.
    */
   public Optional<Home> findSharedHome(TableSpec table, Bytes tuple) throws RefusedException {
     Home home = chunkFor(table).place(tuple).home();
@@ -240,7 +250,8 @@ public final class BulkWriter implements AutoCloseable {
       return new Call.Bulk(
           commit, part.routes().homes(), compresses ? part.block().compressed() : part.block());
     }
-    // A repeated write takes no locks.
+    // Before the format level has bulk calls, send an ordinary write. It is marked as repeated,
+    // because a repeated write takes no locks.
     var write = new RowCommand.Write(Optional.empty(), ImmutableList.copyOf(part.block()));
     return new Call.Write(node.newId().orThrow(), write, /* isRepeated= */ true, HlcTimestamp.MIN);
   }

@@ -44,10 +44,16 @@ import java.util.stream.Stream;
 
 /**
  * The commit of one transaction that has written or locked. The overview of {@link
- * dev.isochrone.zone.transaction} explains the roles, and why these steps are safe. Never blocks.
+ * dev.isochrone.zone.transaction} explains why these steps are safe. Never blocks.
  *
- * <p>A small commit without ranges takes one entry: a WRITE in one partition, or a JOINT WRITE in
- * several of one log. Everything else takes two phases, and so does a JOINT WRITE that was void:
+ * <p>The <b>primary</b> is the participant whose log decides the commit. A commit over regions also
+ * has a <b>deputy</b>, a participant in another region that logs the decision too. It also leaves
+ * each region's writes with that region's standby as an <b>intent</b>, so that a failover can't
+ * tear it. The caller can <b>waive</b> the standbys, and with them the deputy.
+ *
+ * <p>A small commit without scanned ranges takes one log entry: a WRITE in one partition, or a
+ * JOINT WRITE in several partitions of one log. Everything else takes two phases, and so does a
+ * JOINT WRITE that turned out to have no effect:
  *
  * <pre>
  *   step                      if it fails
@@ -56,15 +62,15 @@ import java.util.stream.Stream;
  *   COMMIT at the primary     repeat; then the outcome is unknown
  *   COMMIT at the deputy (1)  repeat; then the outcome is unknown
  *   DECIDE at the rest        repeat; then the transaction is committed, but not applied
- *   FORGET                    recovery repeats it; with a deputy, only that sends it
+ *   FORGET                    recovery repeats it; with a deputy, only recovery sends it
  *
  *   (1) like the intents, only over regions and without a waiver. Then each PREPARE first waits
  *       for its region's standbys, and the deputy sends the DECIDEs of its own region
  * </pre>
  *
- * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
- * caller gets its answer when all participants have the writes, so stated stalenesses and session
- * tokens hold.
+ * <p>When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
+ * caller gets its answer only when all participants have the writes, so stated stalenesses and
+ * session tokens hold.
  *
  * @param id names this attempt. If it differs from the owner of the locks, an abort keeps them
  * @param isWorthRepeating whether to begin again after a refusal without effect
@@ -85,7 +91,10 @@ record Commit(
    */
   private static final Duration PREPARE_WAIT = Duration.ofMillis(300);
 
-  /** However large the commit is, a silent partition holds the other prepares only so long. */
+  /**
+   * How long a participant may take to answer one part of its prepare. So however large the commit
+   * is, a silent partition keeps the other participants prepared only this long.
+   */
   private static final Duration PART_MAX = Duration.ofSeconds(10);
 
   private static final Refusal ABORTED =
@@ -109,7 +118,10 @@ record Commit(
                 .then(done -> survival.await(applied.plan(), applied.stamps()).map(any -> done)));
   }
 
-  /** Ends with a transient refusal only if its first call had no effect. */
+  /**
+   * Plans the commit by the present directory, and runs it once. Ends with a transient refusal only
+   * if its first call had no effect, so that another attempt is safe.
+   */
   private Step<Applied> attempt(Reads reads, WriteBuffer writes, WriteConcern concern)
       throws RefusedException {
     Routes routes = calls.routes();
@@ -134,6 +146,8 @@ record Commit(
             : awaitStandbys(routes, plan, reads);
     return safe.then(awaited -> {
       Step.Start<Applied> twoPhases = () -> inTwoPhases(plan, reads.latest(), awaited);
+      // The lease of a table or advisory lock is checked between the two phases. A check before a
+      // single write would not do, because the process could pause after it.
       if (locks.needsLease()) {
         return twoPhases.run();
       } else if (plan.isOnePhase()) {
@@ -160,8 +174,10 @@ record Commit(
   }
 
   /**
-   * Waits for the standbys of the regions whose prepares can't, and returns the time for which the
-   * prepares must wait: see {@link ReadSources}.
+   * Makes sure that no failover can revert what the transaction has read; see {@link ReadSources}.
+   * It waits for the standbys of the regions that take no part in the commit. Returns the time for
+   * which each prepare must wait at its own region's standbys; MIN if none. Before the format level
+   * allows such prepares, it waits for those standbys here too.
    */
   private Step<HlcTimestamp> awaitStandbys(Routes routes, CommitPlan plan, Reads reads)
       throws RefusedException {
@@ -214,14 +230,19 @@ record Commit(
   }
 
   /**
-   * The session remembers only a write and a failed condition. Other refusals say nothing about the
-   * first attempt.
+   * Repeats a write whose outcome is unknown. The write session remembers only a write and a failed
+   * condition. Any other refusal says nothing about the first attempt, so the outcome stays
+   * unknown.
    */
   private Step<Reply> repeatWrite(OriginPartition partition, Call.Write write, Refusal unknown) {
     return insist(partition, write.repeated())
         .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
   }
 
+  /**
+   * Commits in one entry of the participants' shared log, or runs {@code otherwise} if that had no
+   * effect.
+   */
   private Step<Applied> jointly(CommitPlan plan, HlcTimestamp read, Step.Start<Applied> otherwise) {
     SessionSequence session = sessions.take();
     JointWrite write = plan.jointWrite(id, session);
@@ -245,6 +266,10 @@ record Commit(
         });
   }
 
+  /**
+   * Finds out whether a JOINT WRITE without an answer was applied. If it was not, the probe's
+   * condition fails, and the write can never be applied later.
+   */
   private Step<Reply> probe(CommitPlan plan, JointWrite write, Refusal unknown) {
     var probe =
         new Call.Write(locks.owner(), write.probe(), /* isRepeated= */ true, HlcTimestamp.MIN);
@@ -301,7 +326,10 @@ record Commit(
         () -> trips.send(to, part, answerBy));
   }
 
-  /** A part names the home version of its plan, so no repetition passes a later freeze. */
+  /**
+   * Whether repeating a refused part is useless. A part names the home version of its plan, so
+   * every repetition is refused once homes have changed.
+   */
   private boolean needsNewPlan(CommitPlan plan, Refusal refusal) {
     return Refusals.isOfOtherVersion(refusal)
         && calls.routes().homeVersion() > plan.deciders().homeVersion();
@@ -359,7 +387,8 @@ record Commit(
           if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
             return Step.done(verdict);
           }
-          // A failed region aborts what its heir has completed, once the verdict is forgotten.
+          // An abort proves nothing if the decider's region was failed over. Once the verdict is
+          // forgotten, such a region aborts a transaction that its heir has completed.
           boolean isFailedOver =
               calls.routes().isFailedOverAfter(decider.origin(), plan.deciders().homeVersion());
           return verdict instanceof Reply.Aborted && !isFailedOver
@@ -368,7 +397,7 @@ record Commit(
         });
   }
 
-  /** Tells all participants besides those that have written their rows. */
+  /** Sends DECIDE to all participants, except those that have already written their rows. */
   private Step<Applied> decide(
       CommitPlan plan, HlcTimestamp time, List<OriginPartition> written, HlcTimestamp writtenAt) {
     Call decide = conclude(new TransactionCommand.Decide(id, Optional.of(time)));
@@ -410,6 +439,10 @@ record Commit(
         () -> trips.send(to, call, calls.attempt(deadline)));
   }
 
+  /**
+   * Waits until the written rows meet the write concern, which it checks by one row of each table
+   * in each participant.
+   */
   private Step<Transaction.Committed> replicate(Applied applied, WriteConcern concern) {
     List<Version> versions = new ArrayList<>();
     List<RoundTrips.Request> waits = new ArrayList<>();

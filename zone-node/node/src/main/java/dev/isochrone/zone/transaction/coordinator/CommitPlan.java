@@ -48,12 +48,19 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * What each partition must validate and write for a commit, by one directory.
+ * What each partition must validate and write for a commit, as routed by one directory. Each read
+ * becomes a condition: on the write of the same row if there is one, or else on a <b>check</b>,
+ * which is a mutation that writes nothing. {@link Commit} runs the plan.
  *
- * @param deciders the primary is of the coordinator's region if any participant is
- * @param standbys the writes that each partition of a standby keeps; none without a deputy
- * @param parents see {@link RemovedParents}
- * @param mustSurvive see {@link Survival}
+ * @param shares the work of each participant
+ * @param deciders the participants that keep the commit's outcome. The primary is in the
+ * coordinator's region if any participant is
+ * @param standbys the writes that each partition of a standby keeps as intents; none without a
+ * deputy
+ * @param parents the parent rows of foreign keys that the transaction removes, each with the time
+ * of its search for children; see {@link RemovedParents}
+ * @param mustSurvive whether the commit must wait until it would survive the loss of its region;
+ * see {@link Survival}
  */
 record CommitPlan(
     SortedMap<OriginPartition, Share> shares,
@@ -90,7 +97,10 @@ record CommitPlan(
     }
   }
 
-  /** Reads all payloads, so it must run in {@link PayloadFile#reading}. */
+  /**
+   * Plans the commit of these reads and writes. It reads all payloads, so it must run in {@link
+   * PayloadFile#reading}.
+   */
   static CommitPlan of(
       Routes routes,
       Reads reads,
@@ -163,8 +173,12 @@ record CommitPlan(
   }
 
   /**
-   * Only within one region. Over regions, a cut could revert the return of a deleted row, so the
-   * version must hold.
+   * Weakens the checks of rows that need only exist, such as the parents of foreign keys, so that
+   * an update of such a row does not fail the commit. Index entries keep their check of the
+   * version.
+   *
+   * <p>This is done only without a deputy. Over regions, a row may have been deleted and inserted
+   * again, and a cut could revert that insert, so the version must hold.
    */
   private static void checkOnlyPresenceOfParents(
       Routes routes, Reads reads, Collection<Share> shares, Predicate<FormatFeature> isOn) {
@@ -180,7 +194,9 @@ record CommitPlan(
   }
 
   /**
-   * Row locks make a commit wait for a large transaction. These checks hold if it has lost them.
+   * Checks that no large transaction has a stored lock that conflicts with the commit's rows.
+   * Usually the row locks in memory make a commit wait for such a transaction. These checks protect
+   * it even if it has lost those locks.
    */
   private static List<Mutation> checksOfStoredLocks(
       Routes routes, Reads reads, Collection<Share> shares) throws RefusedException {
@@ -202,7 +218,10 @@ record CommitPlan(
   }
 
   /**
-   * A read comes before a patch that is undecided. Later, some of its rows may be written already.
+   * The lock mode that a mutation amounts to, for finding conflicting stored locks. A plain read
+   * needs none while the large transaction's patch is undecided, because the read is then ordered
+   * before it. It needs one once the patch is being written, because some of its rows may be
+   * written already.
    */
   private static RowLockMode modeOf(Mutation row, TableSpec table, Reads reads) {
     if (!row.isCheck()) {
@@ -213,16 +232,26 @@ record CommitPlan(
     return table.patchedSince().isPresent() ? RowLockMode.SHARE : RowLockMode.NONE;
   }
 
-  /** The stored lock that protects what a commit would check for a lock in memory. */
+  /**
+   * The mode in which to store a lock that is held in this mode in memory, so that it protects what
+   * a commit would check. An index entry needs its whole version protected, not only its key.
+   */
   static RowLockMode toStore(TableSpec table, RowLockMode held) {
     return isIndex(table) && held == RowLockMode.KEY_SHARE ? RowLockMode.SHARE : held;
   }
 
-  /** An entry must keep its version, because the next one may name another row. */
+  /**
+   * Whether a table is an index. The presence of an index entry is not enough for a commit, because
+   * its next version may name another row.
+   */
   static boolean isIndex(TableSpec table) {
     return table.attributes().links().kind() == Links.Kind.INDEX;
   }
 
+  /**
+   * Marks a write as a change of a key if it updates a row in place of a removed parent, or if an
+   * update may have moved a row away from this key.
+   */
   private static Mutation.Effect effect(BufferedWrite write, Reads reads, WriteBuffer writes) {
     StoredKey key = write.key;
     boolean isUpdatedParent = !write.isDeletion() && reads.parents().searchedAt().containsKey(key);
@@ -300,15 +329,15 @@ record CommitPlan(
     return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents());
   }
 
-  /** Whether each write goes to a standby before the commit. */
+  /** Whether every write has an intent at a standby. */
   boolean hasAllIntents() {
     return standbys.values().stream().flatMap(List::stream).map(Mutation::key).distinct().count()
         == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
   }
 
   /**
-   * The intents for each partition of a standby. They are numbered together, because a merge joins
-   * them.
+   * The intents for each partition of a standby. Their parts are numbered across all partitions,
+   * because a merge of two partitions joins their intents.
    */
   Map<OriginPartition, List<Call>> intents(TransactionId id) {
     ListMultimap<OriginPartition, Call> parts = LinkedListMultimap.create();
@@ -322,7 +351,12 @@ record CommitPlan(
     return Multimaps.asMap(parts);
   }
 
-  /** The prepares of a participant; at least one. */
+  /**
+   * The prepares of a participant, divided into parts that fit a log entry; at least one.
+   *
+   * @param awaited the time up to which the participant's standbys must first have its region's
+   * versions
+   */
   List<Call.Prepare> prepares(
       TransactionId id, TransactionId owner, OriginPartition partition, HlcTimestamp awaited) {
     Share share = share(partition);
