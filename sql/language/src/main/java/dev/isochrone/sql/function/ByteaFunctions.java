@@ -79,6 +79,7 @@ final class ByteaFunctions {
     }
   }
 
+  /** Returns a string with one character for each byte. {@code bytes} converts it back. */
   static String text(Bytes bytes) {
     return new String(bytes.shared(), ISO_8859_1);
   }

@@ -10,11 +10,20 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Chooses for one call among the functions of users and the built-in ones. Of candidates with the
- * same parameters, the one with the lowest rank hides the others.
+ * Chooses the function for one call among users' functions and the built-in ones. The binder adds
+ * each candidate with a rank, which follows from the position of its schema in the search path, and
+ * then calls {@code choose}. Of candidates with the same parameters, the one with the lowest rank
+ * hides the others.
+ *
+ * @param <T> the caller's class for a user's function
  */
 public final class Candidates<T> {
-  /** The chosen function, and what its declared types mean in this call. */
+  /**
+   * The chosen function.
+   *
+   * @param types maps a declared type to its meaning in this call, such as {@code anyelement} to
+   * {@code int4}
+   */
   public record Choice<T>(T function, UnaryOperator<Type> types) {}
 
   private final String name;
@@ -27,6 +36,7 @@ public final class Candidates<T> {
 
   /** Adds a function, with the type that it declares for each argument of the call. */
   public void add(T function, List<Type> parameters, int rank) {
+    // This overload only takes part in the choice. Its result, flags and body are never used.
     Signature signature =
         new Signature(
             name,
@@ -46,13 +56,17 @@ public final class Candidates<T> {
     functions.put(overload, function);
   }
 
+  /** Adds the built-in overloads of the name, unless users' functions always win over them. */
   public void addBuiltIns(Routines routines, int rank) {
     if (!Routines.isYielding(name)) {
       routines.overloads(name).forEach(overload -> ranks.put(overload, rank));
     }
   }
 
-  /** Empty if none fits, or a built-in one fits best. */
+  /**
+   * Returns the user's function that fits best. Empty if no candidate fits, or if a built-in one
+   * fits best. Throws if the call is ambiguous.
+   */
   public Optional<Choice<T>> choose(List<Type> arguments) {
     List<Match> best =
         Resolution.best(

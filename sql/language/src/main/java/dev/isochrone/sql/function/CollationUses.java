@@ -20,7 +20,10 @@ public final class CollationUses {
 
   private CollationUses() {}
 
-  /** The routine under the default collation, if that matters and its arguments have no other. */
+  /**
+   * Resolves a routine again with the database's default collation on its arguments, if the result
+   * depends on a collation and the arguments have none. Otherwise it returns the given routine.
+   */
   public static Routine withDefault(Routine routine, Supplier<Collation> byDefault) {
     String name = routine.name();
     List<Type> given = routine.parameters();
@@ -40,6 +43,10 @@ public final class CollationUses {
         : Routines.BUILT_IN.operator(name, types);
   }
 
+  /**
+   * Whether the routine depends on which characters are letters, and on their cases. Of the forms
+   * of {@code substring}, only those with a text as the second argument do: that text is a pattern.
+   */
   private static boolean readsLetters(Routine routine) {
     String name = routine.name();
     return (LETTERS.contains(name)
@@ -48,7 +55,10 @@ public final class CollationUses {
         && routine.parameters().get(0).isCollatable();
   }
 
-  /** A nondeterministic collation compares only whole texts. */
+  /**
+   * Throws if the routine searches within a text. Call it only for a nondeterministic collation,
+   * which can compare only whole texts.
+   */
   static void checkNoSearch(String routine, Collation collation) {
     if (SEARCH.matcher(routine).matches()) {
       collation.checkDetermined();

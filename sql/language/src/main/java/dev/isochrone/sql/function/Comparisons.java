@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * The six comparison operators. They have PostgreSQL's overloads, but both operands then get one
- * type, so that a plan can rely on {@link Type#compare}.
+ * The six comparison operators. They have PostgreSQL's overloads, such as {@code =(int4, int8)}.
+ * Once an overload is chosen, {@code unify} gives both operands the same type, so that a plan can
+ * rely on {@link Type#compare}.
  */
 final class Comparisons {
   private static final Map<String, IntPredicate> TESTS =
@@ -81,7 +82,10 @@ final class Comparisons {
     return TESTS.containsKey(name);
   }
 
-  /** The parameters of a comparison within a family: twice the type that holds both values. */
+  /**
+   * Returns the two parameter types of a comparison. They are the same type, to which both operands
+   * can be cast: {@code int8} for {@code int4} and {@code int8}.
+   */
   static List<Type> unify(Type left, Type right) {
     if (!left.isOrdered() || !right.isOrdered()) {
       throw SqlState.UNDEFINED_FUNCTION.error(

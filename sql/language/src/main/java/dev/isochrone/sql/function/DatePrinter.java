@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The function {@code to_char} for timestamps and intervals. */
+/**
+ * The function {@code to_char} for timestamps and intervals. An instance prints one pattern of the
+ * template, such as {@code DD}. A pattern is "marked" if it has the prefix {@code FM}, which turns
+ * padding off.
+ */
 final class DatePrinter {
   private final DateTemplate.Item item;
 
@@ -116,6 +120,10 @@ final class DatePrinter {
     };
   }
 
+  /**
+   * Prints a year without its era; Java's year 0 is 1 BC. A pattern shorter than four letters gets
+   * only the last digits.
+   */
   private String year(int year) {
     int ofEra = year > 0 ? year : 1 - year;
     int digits = item.pattern().length();
@@ -130,6 +138,10 @@ final class DatePrinter {
     return withSuffix(pad(micros % Times.SECOND, 6).substring(0, digits));
   }
 
+  /**
+   * Appends the English ordinal suffix, as in {@code 2nd}, if the pattern ends in {@code th} or
+   * {@code TH}.
+   */
   private String withSuffix(String digits) {
     if (item.suffix().isEmpty()) {
       return digits;
@@ -141,6 +153,7 @@ final class DatePrinter {
     return digits + (item.suffix().equals("TH") ? Ascii.toUpperCase(suffix) : suffix);
   }
 
+  /** Prints the name of a month or weekday. Full names are padded to the length of the longest. */
   private String name(String upper) {
     if (item.pattern().equals("MON") || item.pattern().equals("DY")) {
       return inCaseOfPattern(upper.substring(0, 3));
@@ -148,12 +161,16 @@ final class DatePrinter {
     return inCaseOfPattern(Strings.padEnd(upper, item.isMarked() ? 0 : "SEPTEMBER".length(), ' '));
   }
 
+  /** Prints two letters such as {@code AM} or {@code BC}, with dots if the pattern has dots. */
   private String marker(String letters) {
     return inCaseOfPattern(
         item.pattern().contains(".") ? letters.charAt(0) + "." + letters.charAt(1) + "." : letters);
   }
 
-  /** The JDK lacks the abbreviations of the time zone database. */
+  /**
+   * Prints the zone's abbreviation. Only UTC is supported, because the JDK lacks the abbreviations
+   * of the time zone database.
+   */
   private String zoneName(ZoneId zone) {
     if (!Set.of("UTC", "Etc/UTC", "Z").contains(zone.getId())) {
       throw DateTemplate.notSupported(item);
@@ -161,6 +178,10 @@ final class DatePrinter {
     return inCaseOfPattern("UTC");
   }
 
+  /**
+   * Spells a word as the pattern is spelled: {@code MON} gives {@code JAN}, {@code Mon} gives
+   * {@code Jan}, and {@code mon} gives {@code jan}.
+   */
   private String inCaseOfPattern(String upper) {
     if (item.text().equals(item.pattern())) {
       return upper;

@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
 /**
  * The functions {@code to_date} and {@code to_timestamp} with a template. They are as lenient as
  * PostgreSQL's: spaces are skipped, any separator matches any other, and the input may end early.
+ *
+ * <p>The constructor walks the template and the input together, and collects fields such as the
+ * year. {@code timestamp} and {@code zone} then build the result from those fields.
  */
 final class DateScanner {
   private enum Field {
@@ -43,6 +46,7 @@ final class DateScanner {
   }
 
   private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
+  /** The patterns whose input does not begin with a digit, such as month names and {@code AM}. */
   private static final Pattern WORD_PATTERN = Pattern.compile("MON.*|DAY|DY|[ABP].*|TZH");
   private static final CharMatcher SEPARATOR =
       CharMatcher.inRange(' ', '~')
@@ -52,10 +56,15 @@ final class DateScanner {
   private final Map<Field, Integer> fields = new EnumMap<>(Field.class);
   private int at;
 
-  /** How many more characters were skipped since the last pattern than the template has. */
+  /**
+   * How many more characters of the input were skipped since the last pattern than the template has
+   * literals there. It is negative if the template has more.
+   */
   private int surplus;
 
+  /** Whether the template counts hours from 1 to 12. */
   private boolean hasHalfDays;
+  /** The sign of the input's offset from UTC, or 0 if the input has no offset. */
   private int zoneSign;
 
   private DateScanner(String text, String template) {
@@ -70,6 +79,8 @@ final class DateScanner {
         skipLiteral(item);
       } else {
         boolean isLast = i + 1 == items.size();
+        // A number has a fixed width if digits follow it directly, as in YYYYMMDD. The prefix FM or
+        // a suffix such as TH lifts that limit.
         read(
             item,
             !isLast
@@ -107,6 +118,11 @@ final class DateScanner {
     }
   }
 
+  /**
+   * Passes one literal of the template. A space or punctuation mark outside quotes skips one
+   * separator of the input, if one is there. Any other literal skips any one character, unless a
+   * space that was already skipped counts for it.
+   */
   private void skipLiteral(DateTemplate.Item item) {
     boolean isSeparator = !item.isMarked() && SEPARATOR.matchesAllOf(item.text());
     if (at < text.length() && (isSeparator ? SEPARATOR.matches(text.charAt(at)) : surplus <= 0)) {
@@ -116,7 +132,11 @@ final class DateScanner {
     }
   }
 
-  /** Reads a pattern. If digits follow at once, a number has exactly the pattern's width. */
+  /**
+   * Reads the input for one pattern.
+   *
+   * @param isFixed whether a number must have exactly the pattern's width
+   */
   private void read(DateTemplate.Item item, boolean isFixed) {
     int start = at;
     hasHalfDays |= Set.of("HH", "HH12", "AM", "PM", "A.M.", "P.M.").contains(item.pattern());
@@ -148,7 +168,10 @@ final class DateScanner {
     at = Math.min(text.length(), at + item.suffix().length());
   }
 
-  /** A minus sign may have been skipped as a separator. */
+  /**
+   * Reads the sign and hours of an offset. If no sign follows, a minus that was just skipped as a
+   * surplus separator counts as the sign.
+   */
   private void readZoneHour(boolean isFixed) {
     boolean hasSign = text.startsWith("+", at) || text.startsWith("-", at);
     at += hasSign ? 1 : 0;
@@ -177,6 +200,9 @@ final class DateScanner {
     }
   }
 
+  /**
+   * Reads digits after a decimal point, and pads them to the width: with width 3, {@code 5} is 500.
+   */
   private int fraction(int width, boolean isFixed) {
     int start = at;
     int digits = number(width, isFixed);
@@ -190,6 +216,7 @@ final class DateScanner {
         .toList();
   }
 
+  /** Reads one of the words, in any letter case, and returns its index. */
   private int word(List<String> words) {
     for (String word : words) {
       if (text.regionMatches(/* ignoreCase= */ true, at, word, 0, word.length())) {
@@ -227,7 +254,10 @@ final class DateScanner {
         : Zones.displacement(zoneSign, get(Field.ZONE_HOUR), get(Field.ZONE_MINUTE), 0);
   }
 
-  /** As in PostgreSQL, a field that is 0 counts as missing. */
+  /**
+   * Sets a field, and throws if it already has another value. As in PostgreSQL, a field that is 0
+   * counts as missing.
+   */
   private void set(Field field, int value) {
     if (get(field) != 0 && get(field) != value) {
       throw invalid();

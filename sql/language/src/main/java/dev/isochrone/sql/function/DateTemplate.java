@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class DateTemplate {
   private static final int LENGTH_MAX = 10_000;
 
-  /** The patterns. One that is the prefix of another comes after it. */
+  /** The patterns. A pattern that is the prefix of another comes later, so the longest matches. */
   private static final String PATTERNS =
       "A\\.D\\.|B\\.C\\.|A\\.M\\.|P\\.M\\.|AD|BC|AM|PM|CC|DAY|DDD|DD|DY|D|FF[1-6]|FX|HH24|HH12|HH"
           + "|IDDD|ID|IW|IYYY|IYY|IY|I|J|MI|MM|MONTH|MON|MS|OF|Q|RM|SSSSS|SSSS|SS|TZH|TZM|TZ|US|WW|W"

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class ElementAssignment {
   private ElementAssignment() {}
 
-  /** The routine of a container, its subscripts and the new element, which have these types. */
+  /**
+   * Returns the routine that computes the changed container. Its arguments have the given types,
+   * and are the container, the subscripts and the new element. A NULL container counts as empty.
+   */
   public static Routine of(List<Type> types) {
     boolean isJson = types.get(0).is(Types.JSONB);
     Routine.Scalar body =
@@ -46,7 +49,7 @@ public final class ElementAssignment {
         "[]=", types, types.get(0), /* isStrict= */ false, /* isVolatile= */ false, body);
   }
 
-  /** Fills a gap with nulls. */
+  /** Sets an element. The array grows to reach the subscript, and any gap is filled with nulls. */
   private static SqlArray inArray(SqlArray array, long subscript, @Nullable Object value) {
     long first = array.size() == 0 ? subscript : array.lowerBound();
     long lower = Math.min(first, subscript);
@@ -61,7 +64,13 @@ public final class ElementAssignment {
     return new SqlArray(Arrays.asList(elements), (int) lower);
   }
 
-  /** Unlike {@code jsonb_set}, it creates the missing containers of the path, and fills a gap. */
+  /**
+   * Returns {@code old} with the value set at the path. Unlike {@code jsonb_set}, it creates the
+   * missing containers of the path, and fills a gap in an array with nulls.
+   *
+   * @param old null if this part is missing. It then becomes an array if the next step is an
+   * integer, and otherwise an object
+   */
   private static Json inJson(@Nullable Json old, List<String> path, Json value) {
     if (path.isEmpty()) {
       return value;
@@ -86,7 +95,7 @@ public final class ElementAssignment {
     } else if (index < elements.size()) {
       elements.set(index, inJson(elements.get(index), rest, value));
     } else {
-      // Each further step can add a gap, too.
+      // Each further step of the path can add a gap too, so the check multiplies by their number.
       Texts.checkCount((index + 1L) * path.size());
       elements.addAll(Collections.nCopies(index - elements.size(), new Json.Null()));
       elements.add(inJson(null, rest, value));

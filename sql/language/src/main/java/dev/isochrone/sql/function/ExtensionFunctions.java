@@ -25,19 +25,20 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The functions of extensions. Those of pgcrypto and uuid-ossp have names such as {@code
- * pgcrypto.digest}, so a plain call does not find them; the binder does, in the schema of their
- * extension.
+ * The functions of the extensions pgcrypto, uuid-ossp and citext. Those of pgcrypto and uuid-ossp
+ * are registered under names such as {@code pgcrypto.digest}, so a lookup of {@code digest} alone
+ * does not find them. The binder finds them in the schema of their extension.
  */
 final class ExtensionFunctions {
   private static final int RANDOM_BYTES_MAX = 1024;
   static final Instant GREGORIAN_START = Instant.parse("1582-10-15T00:00:00Z");
+  /** The bit that marks the node of a version 1 UUID as random, and not a real MAC address. */
   private static final long MULTICAST = 1L << 40;
 
   private ExtensionFunctions() {}
 
   static void define(Overloads o) {
-    // They describe PostgreSQL's pages, which we don't have.
+    // These functions describe PostgreSQL's pages, which Isochrone doesn't have.
     for (String name :
         List.of(
             "pgstattuple",
@@ -90,7 +91,10 @@ final class ExtensionFunctions {
     o.lacking("translate(citext, citext, text)");
   }
 
-  /** Splits without regard to cases. Lowering a letter keeps its length. */
+  /**
+   * Splits a text at a delimiter in any letter case. It searches the lowered text and cuts the
+   * original at the same positions, which works because lowering a letter keeps its length.
+   */
   private static List<String> split(String text, String delimiter) {
     if (delimiter.isEmpty()) {
       throw SqlException.notSupported("searching citext for an empty text");
@@ -129,7 +133,10 @@ final class ExtensionFunctions {
     return uuid(4, environment.random(), environment.random());
   }
 
-  /** The clock sequence and the node are random. */
+  /**
+   * Makes a version 1 UUID: the time in units of 100 ns since 1582, with its low bits first. The
+   * clock sequence and the node are random.
+   */
   private static UUID timed(Environment environment) {
     long time = ChronoUnit.MILLIS.between(GREGORIAN_START, environment.now()) * 10_000;
     return uuid(
@@ -146,6 +153,7 @@ final class ExtensionFunctions {
     return uuid(version, hash.getLong(), hash.getLong());
   }
 
+  /** Makes a UUID of 128 bits, and overwrites the bits of its version and variant. */
   static UUID uuid(long version, long high, long low) {
     return new UUID((high & ~0xF000L) | (version << 12), (low & (-1L >>> 2)) | Long.MIN_VALUE);
   }

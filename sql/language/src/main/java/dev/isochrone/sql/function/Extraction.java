@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The functions {@code extract}, which yields a numeric, and {@code date_part}, a float8. */
+/**
+ * The functions {@code extract}, which yields a numeric, and {@code date_part}, which yields a
+ * float8. An instance takes one field, such as {@code month}, from a value of one type.
+ */
 final class Extraction {
-  /** The fields that are no units of intervals. */
+  /** The fields that are not an {@code IntervalUnit}, and so have only one spelling. */
   private static final Set<String> OTHER_FIELDS =
       Set.of(
           "epoch",
@@ -42,7 +45,10 @@ final class Extraction {
   private static final Set<String> GROWING_FIELDS =
       Set.of("year", "isoyear", "decade", "century", "millennium", "julian", "epoch");
 
-  /** A result in both types. PostgreSQL computes the float8 apart, with rounding errors. */
+  /**
+   * A result as a numeric and as a float8. The float8 is not converted from the numeric, because
+   * PostgreSQL computes it separately, with rounding errors.
+   */
   private record Part(BigDecimal exact, double approximate) {
     static Part of(long value) {
       return new Part(BigDecimal.valueOf(value), (double) value);
@@ -76,6 +82,7 @@ final class Extraction {
   }
 
   private static @Nullable Object apply(FunctionCall call, boolean isExact) {
+    // As in PostgreSQL, date_part takes a date as a timestamp, so it also has hours and minutes.
     boolean isDateAsTimestamp = !isExact && call.type(1).is(Types.DATE);
     Extraction extraction =
         new Extraction(call.text(0), isDateAsTimestamp ? Types.TIMESTAMP : call.type(1));
@@ -142,7 +149,10 @@ final class Extraction {
     };
   }
 
-  /** The number of the year, century or millennium. There is no number 0. */
+  /**
+   * Returns the number of the period of {@code length} years that contains a year: 2001 is in
+   * century 21. There is no number 0, so Java's year 0, which is 1 BC, gives -1.
+   */
   static int ordinal(int year, int length) {
     return year > 0 ? (year - 1) / length + 1 : year / length - 1;
   }
@@ -178,6 +188,7 @@ final class Extraction {
       case "millennium" -> Part.of(years / 1000);
       case "epoch" -> {
         Part clock = ofClock(interval.micros());
+        // A year counts as 365.25 days, and a month as 30.
         long ofYears = years * 31_557_600L;
         long ofMonths = months * 2_592_000L;
         long ofDays = interval.days() * 86_400L;
@@ -202,7 +213,12 @@ final class Extraction {
     };
   }
 
-  /** The sum of the whole seconds and their fraction, both in a unit of so many microseconds. */
+  /**
+   * Converts microseconds to a larger unit. It converts the whole seconds and their fraction
+   * separately, and adds them.
+   *
+   * @param unit the microseconds in one unit
+   */
   private static double seconds(long micros, long unit) {
     long fraction = micros % Times.SECOND;
     return (double) (micros - fraction) / unit + (double) fraction / unit;

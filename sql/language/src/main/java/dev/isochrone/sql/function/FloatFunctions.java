@@ -83,7 +83,10 @@ final class FloatFunctions {
     }
   }
 
-  /** A double has so many more bits that rounding twice gives the same result as rounding once. */
+  /**
+   * Computes with doubles, and then rounds to a float. A double has so many more bits that rounding
+   * twice gives the same result as rounding once.
+   */
   static float calculate(float a, char operator, float b) {
     double exact = calculate((double) a, operator, (double) b);
     return (float) Numerics.checkFloat((float) exact, Double.isInfinite(exact), exact == 0);
@@ -108,7 +111,7 @@ final class FloatFunctions {
   }
 
   private static double power(double base, double exponent) {
-    // Here C's pow differs from Java's.
+    // C's pow, which PostgreSQL uses, gives 1 in these cases even where Java's gives NaN.
     if (base == 1 || (base == -1 && Double.isInfinite(exponent))) {
       return 1;
     }

@@ -128,7 +128,7 @@ final class GeneralAggregates {
     }
   }
 
-  /** Combines each value with the result so far. */
+  /** Combines each value with the result so far, as {@code min} and {@code bool_and} do. */
   private static final class Fold implements Accumulator.Mergeable {
     private final BinaryOperator<Object> operator;
     private @Nullable Object result;
@@ -158,6 +158,7 @@ final class GeneralAggregates {
     }
   }
 
+  /** The state of {@code array_agg}. */
   private static final class Elements implements Accumulator {
     private final List<@Nullable Object> elements = new ArrayList<>();
     private long bytes;
@@ -190,7 +191,10 @@ final class GeneralAggregates {
     }
   }
 
-  /** Joins a text of each row. It skips the rows whose text is null. */
+  /**
+   * Concatenates one text for each row, with separators, as {@code string_agg} and {@code json_agg}
+   * do. It skips the rows whose text is null.
+   */
   private static final class Joined implements Accumulator {
     private interface RowText {
       @Nullable String of(@Nullable Object[] row);

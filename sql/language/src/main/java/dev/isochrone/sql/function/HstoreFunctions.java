@@ -125,7 +125,10 @@ final class HstoreFunctions {
     return Hstore.of(texts);
   }
 
-  /** A row that is NULL gives its keys without values. */
+  /**
+   * Maps the names of a row's fields to the texts of their values. For a row that is NULL, all
+   * values are NULL.
+   */
   private static Hstore ofRow(FunctionCall call) {
     Map<String, Optional<String>> pairs = new HashMap<>();
     List<Type.Field> fields = call.type(0).fields();

@@ -62,7 +62,10 @@ final class IntegerFunctions {
         name + "(T, T) T".replace("T", type.name()), (Long a, Long b) -> checked(exact, a, b));
   }
 
-  /** A shift wraps around, and takes its count modulo the width of a register. */
+  /**
+   * Defines a shift. Its result wraps around instead of overflowing. Its count is taken modulo 64
+   * for {@code int8}, and otherwise modulo 32.
+   */
   private void shift(String symbol, LongBinaryOperator shift) {
     int unused = Long.SIZE - Byte.SIZE * type.length();
     int mask = type.is(Types.INT8) ? Long.SIZE - 1 : Integer.SIZE - 1;

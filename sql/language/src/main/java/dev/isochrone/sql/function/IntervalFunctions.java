@@ -65,6 +65,7 @@ final class IntervalFunctions {
     return (long) x;
   }
 
+  /** Turns each 24 hours into a day, and gives days and time the same sign. */
   static Interval justifyHours(Interval value) {
     long days = value.days() + value.micros() / Times.DAY;
     long micros = value.micros() % Times.DAY;
@@ -79,7 +80,10 @@ final class IntervalFunctions {
     return Interval.of(months - borrowed, days + borrowed * Interval.MONTH_DAYS, value.micros());
   }
 
-  /** What a large unit must give to a small one so that their signs agree: 1, -1 or nothing. */
+  /**
+   * Returns how many of a large unit must move into a small unit so that both have the same sign:
+   * 1, -1 or 0. For 2 days and -3 hours it is 1, which leaves 1 day and 21 hours.
+   */
   private static int borrowed(long large, long small) {
     return Long.signum(large) == -Long.signum(small) ? Long.signum(large) : 0;
   }

@@ -24,6 +24,7 @@ public final class JsonBuilders {
   private static final ImmutableSet<Type> NUMBERS =
       ImmutableSet.of(
           Types.INT2, Types.INT4, Types.INT8, Types.FLOAT4, Types.FLOAT8, Types.NUMERIC);
+  /** A time whose offset has only hours, such as {@code +02}. JSON gets the form {@code +02:00}. */
   private static final Pattern WHOLE_HOURS = Pattern.compile("T[\\d:.]+[+-]\\d\\d(?!:)");
 
   private JsonBuilders() {}
@@ -70,6 +71,7 @@ public final class JsonBuilders {
       return container(type, value, ",", environment);
     }
     String text = type.format(value, Styles.withIsoDates(environment));
+    // NaN and Infinity end in a letter. JSON has no such numbers, so they become strings.
     boolean isNumber =
         NUMBERS.contains(type.withoutModifier())
             && Character.isDigit(text.charAt(text.length() - 1));

@@ -11,7 +11,12 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The functions and operators that apply a {@code jsonpath}, and one call of them. */
+/**
+ * The functions and operators that apply a {@code jsonpath}. An instance is one call.
+ *
+ * @param root the root of the path's tree, not of the document
+ * @param isSilent whether errors about the document's items, such as a missing key, are suppressed
+ */
 record JsonPathFunctions(JsonPathSearch search, JsonPath.Node root, boolean isSilent) {
   static void define(Overloads o) {
     o.scalar("@?(jsonb, jsonpath) bool", call -> ofOperator(call).exists());
@@ -89,6 +94,7 @@ record JsonPathFunctions(JsonPathSearch search, JsonPath.Node root, boolean isSi
     return null;
   }
 
+  /** Throws the error again, unless the call is silent and the error is one that silence hides. */
   private void raise(SqlException e) {
     if (!isSilent || !JsonPathSearch.isOfItems(e)) {
       throw e;

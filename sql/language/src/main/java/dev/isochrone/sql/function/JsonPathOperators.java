@@ -117,6 +117,12 @@ record JsonPathOperators(Environment environment) {
     return value;
   }
 
+  /**
+   * Applies a comparison, {@code starts with} or {@code like_regex} to two items. JSON's null
+   * differs from every other item. Otherwise containers, and items of different types, give {@code
+   * UNKNOWN}. For {@code like_regex}, {@code right} is the pattern and the node's text has the
+   * flags.
+   */
   Truth compare(Json left, JsonPath.Node operator, Json right) {
     String symbol = operator.text();
     boolean isRegex = operator.kind() == JsonPath.Kind.LIKE_REGEX;
@@ -137,7 +143,10 @@ record JsonPathOperators(Environment environment) {
             : symbol.contains(order == 0 ? "=" : order < 0 ? "<" : ">"));
   }
 
-  /** Translates XQuery's flags, in which a dot matches a line's end only with {@code s}. */
+  /**
+   * Tests {@code like_regex}. Its flags are XQuery's, and are translated to PostgreSQL's options.
+   * In XQuery a dot matches a line's end only with the flag {@code s}.
+   */
   private boolean matches(String text, String pattern, String flags) {
     String lines =
         flags.contains("s") ? (flags.contains("m") ? "w" : "s") : (flags.contains("m") ? "n" : "p");

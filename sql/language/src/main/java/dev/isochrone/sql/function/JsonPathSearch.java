@@ -24,17 +24,27 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Applies a path to one document. Each item passes through all accessors before the next item
- * begins, so the items before an error are known, as in PostgreSQL.
+ * Evaluates a {@code jsonpath} on one document. An expression yields a sequence of JSON values, its
+ * <b>items</b>: {@code $.a[*]} yields 1 and 2 from {@code {"a": [1, 2]}}. The steps of a path, here
+ * {@code .a} and {@code [*]}, are its <b>accessors</b>. Each item passes through all accessors into
+ * a {@code Sink} before the next item begins, so the items before an error are known, as in
+ * PostgreSQL.
+ *
+ * <p>In <b>lax</b> mode, the default, arrays are unwrapped or assumed as needed, and a missing key
+ * or element yields no item. In strict mode such mismatches are errors.
  */
 final class JsonPathSearch {
   private static final int ITEMS_MAX = 1 << 20;
 
-  /** Takes the items of an expression. It returns false to end the search, as its callers do. */
+  /**
+   * Takes the items of an expression, and returns false to end the search. Each method that is
+   * given a sink passes that on: it returns false if the sink has ended the search.
+   */
   private interface Sink {
     boolean take(Json item);
   }
 
+  /** Ends the search at the first item. */
   private static final Sink FIRST = item -> false;
 
   private final boolean isLax;
@@ -46,7 +56,11 @@ final class JsonPathSearch {
   /** The numbers that {@code .keyvalue()} has given to objects. */
   private final IdentityHashMap<Json, Integer> ids = new IdentityHashMap<>(1);
 
+  /** The value of {@code @}: the item that the innermost filter tests. */
   private Json current;
+  /**
+   * The value of {@code last}: the last index of the array whose subscripts are being evaluated.
+   */
   private int lastIndex;
 
   /** Whether an accessor skips the items that lack its part: in lax mode, and after {@code .**}. */
@@ -63,7 +77,10 @@ final class JsonPathSearch {
     this.environment = environment;
   }
 
-  /** Whether a predicate, or a call with {@code silent}, hides the error. */
+  /**
+   * Whether the error is about the document's items, such as a missing key or a division by zero. A
+   * predicate, or a call with {@code silent}, hides such errors and no others.
+   */
   static boolean isOfItems(SqlException e) {
     return e.isOfData() && e.state() != SqlState.INVALID_REGULAR_EXPRESSION;
   }
@@ -73,7 +90,10 @@ final class JsonPathSearch {
     search(node, item -> add(found, item));
   }
 
-  /** Strict mode visits all items, because any of them can raise an error. */
+  /**
+   * Whether the expression yields any item. Lax mode stops at the first item. Strict mode visits
+   * all items, because any of them can raise an error.
+   */
   boolean exists(Node node) {
     return isLax ? !search(node, FIRST) : !items(node).isEmpty();
   }
@@ -84,7 +104,7 @@ final class JsonPathSearch {
     return found;
   }
 
-  /** The items, with the elements in the place of each array in lax mode. */
+  /** Returns the items of an expression. In lax mode, each array is replaced by its elements. */
   private List<Json> operands(Node node) {
     List<Json> found = new ArrayList<>();
     search(node, item -> unwrap(item, each -> add(found, each)));
@@ -110,7 +130,7 @@ final class JsonPathSearch {
       case SUM, PRODUCT ->
           sink.take(
               operators.calculate(operands(node.first()), node.text(), operands(node.last())));
-      // PostgreSQL skips what is no number if it only looks for any item.
+      // When PostgreSQL only tests whether any item exists, it skips items that are not numbers.
       case SIGN ->
           each(
               operands(node.first()),
@@ -121,6 +141,10 @@ final class JsonPathSearch {
     };
   }
 
+  /**
+   * Applies the path's accessors from {@code index} on to an item, and gives the results to the
+   * sink.
+   */
   private boolean follow(Node path, int index, Json item, Sink sink) {
     environment.checkCancelled();
     if (index == path.operands().size()) {
@@ -163,13 +187,16 @@ final class JsonPathSearch {
     return true;
   }
 
+  /** Gives the item to the sink. For an array in lax mode, it gives each element instead. */
   private boolean unwrap(Json item, Sink sink) {
     return (isLax && item instanceof Json.Array array)
         ? each(array.elements(), sink)
         : sink.take(item);
   }
 
-  /** Lax mode takes any other item as an array of one element. */
+  /**
+   * Whether the item counts as an array. Lax mode takes any non-array as an array of one element.
+   */
   private boolean isArray(Json item) {
     return isLax || item instanceof Json.Array;
   }
@@ -180,6 +207,9 @@ final class JsonPathSearch {
         : elements(container);
   }
 
+  /**
+   * Handles an item that does not fit an accessor: throws, or goes on with the search if lenient.
+   */
   private boolean skip(SqlState state, String accessor, String wanted) {
     if (!isLenient) {
       throw state.error("jsonpath %s can only be applied to %s", accessor, wanted);
@@ -225,7 +255,11 @@ final class JsonPathSearch {
     }
   }
 
-  /** Visits parents before their parts. Only {@code {last}} means the scalars of all levels. */
+  /**
+   * Evaluates {@code .**}: visits the item's parts from level {@code first} to level {@code last},
+   * parents before their parts. The item itself has level 0. As a special case, {@code .**{last}}
+   * visits the scalars of all levels below the item.
+   */
   private boolean descendants(Json item, int first, int last, Sink sink) {
     boolean wantsScalars = first == JsonPath.LAST_LEVEL && last == JsonPath.LAST_LEVEL;
     boolean wasLenient = isLenient;
@@ -264,6 +298,7 @@ final class JsonPathSearch {
     };
   }
 
+  /** Evaluates {@code .keyvalue()}: yields an object with id, key and value for each member. */
   private boolean pairs(Json item, Sink sink) {
     if (!(item instanceof Json.Struct struct)) {
       throw SqlState.SQL_JSON_OBJECT_NOT_FOUND.error(
@@ -300,6 +335,7 @@ final class JsonPathSearch {
   private Truth test(Node node) {
     return switch (node.kind()) {
       case AND, OR -> {
+        // One operand with this value decides the result: false for AND, true for OR.
         Truth decisive = Truth.of(node.kind() == Kind.OR);
         Truth left = test(node.first());
         Truth right = left == decisive ? left : test(node.last());
@@ -323,7 +359,11 @@ final class JsonPathSearch {
     }
   }
 
-  /** A true pair decides in lax mode, and a pair that can't be compared in strict mode. */
+  /**
+   * Evaluates a comparison for each pair of a left and a right item. In lax mode, the first true
+   * pair makes the result true. In strict mode, the first pair that can't be compared makes it
+   * unknown. Without such a pair, the result is that of any pair that is not false, or else false.
+   */
   private Truth anyPair(Node node) {
     List<Json> lefts = operands(node.first());
     List<Json> rights =

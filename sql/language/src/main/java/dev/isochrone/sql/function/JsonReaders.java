@@ -39,7 +39,10 @@ final class JsonReaders {
     o.add("jsonb_strip_nulls(jsonb) jsonb", (Json json) -> Json.parse(stripNulls(json.format())));
   }
 
-  /** Each of these routines has two forms: one gives JSON, the other text. */
+  /**
+   * Defines the routines that return parts of a value. Each has two forms: {@code ->} gives JSON
+   * and {@code ->>} gives text, and likewise {@code json_each} and {@code json_each_text}.
+   */
   private static void defineParts(Overloads o, String type, boolean isText) {
     String operator = (isText ? ">>(" : ">(") + type;
     String function = (isText ? "_text(" : "(") + type;
@@ -122,7 +125,10 @@ final class JsonReaders {
         .orElse(null);
   }
 
-  /** PostgreSQL stores a scalar jsonb as an array of one element, and {@code ->} shows it. */
+  /**
+   * Wraps a scalar jsonb in an array. PostgreSQL stores such a scalar as an array of one element,
+   * so {@code '5'::jsonb -> 0} is 5.
+   */
   private static Object asArray(Object json) {
     return json instanceof Json value && value.isScalar() ? new Json.Array(List.of(value)) : json;
   }
@@ -145,7 +151,10 @@ final class JsonReaders {
     return part;
   }
 
-  /** PostgreSQL keeps the space before an outermost scalar. */
+  /**
+   * Strips the white space around a {@code json}, but keeps that before a scalar, as PostgreSQL
+   * does.
+   */
   private static String trim(String json) {
     return List.of("array", "object").contains(typeOf(json)) ? json.strip() : json.stripTrailing();
   }

@@ -65,7 +65,10 @@ final class JsonRecords {
     return row(call.type(0), call.orNull(0), json, call.environment());
   }
 
-  /** A field that the object lacks keeps its value in {@code before}. */
+  /**
+   * Builds a row from a JSON object. A field that the object lacks keeps its value from the row
+   * {@code before}, or is NULL without that row.
+   */
   private static Object row(
       Type type, @Nullable Object before, Object json, Environment environment) {
     environment.checkCancelled();

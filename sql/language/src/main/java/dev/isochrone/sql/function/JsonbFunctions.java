@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Operators and functions that search and change {@code jsonb}. */
 final class JsonbFunctions {
-  /** What happens at the end of a path. */
+  /**
+   * What happens at the end of a path. {@code REPLACE} changes only an existing value, and {@code
+   * SET} also adds a missing one.
+   */
   private enum Change {
     REPLACE,
     SET,
@@ -79,7 +82,11 @@ final class JsonbFunctions {
     }
   }
 
-  /** Only the outermost array contains a bare scalar. */
+  /**
+   * Tests {@code @>}. Beyond the rules of {@code contains}, an outermost array contains a bare
+   * scalar: {@code [1, 2]} contains {@code 1}, but {@code {"a": [1, 2]}} does not contain {@code
+   * {"a": 1}}.
+   */
   private static boolean containsOutermost(Json whole, Json part, Environment environment) {
     return part.isScalar() ? elements(whole).contains(part) : contains(whole, part, environment);
   }
@@ -100,11 +107,12 @@ final class JsonbFunctions {
     return part.equals(whole);
   }
 
-  /** Takes any other value as an array of one element. */
+  /** Returns the elements of an array. Any other value counts as an array of one element. */
   static List<Json> elements(Json json) {
     return json instanceof Json.Array array ? array.elements() : List.of(json);
   }
 
+  /** The strings that {@code ?} finds: an object's keys, an array's strings, or a string itself. */
   private static Set<String> keys(Json json) {
     return json instanceof Json.Struct struct
         ? struct.members().keySet()
@@ -127,7 +135,11 @@ final class JsonbFunctions {
         new Json.Array(Stream.concat(elements(left).stream(), elements(right).stream()).toList()));
   }
 
-  /** Values share their parts, so repeated changes could build one that is too large to visit. */
+  /**
+   * Returns the value if it is within the limits of JSON's length, depth and number of values, and
+   * throws otherwise. Values share their parts, so repeated changes could build a value that is too
+   * large to visit.
+   */
   static Json bounded(Json json) {
     Json.validate(json.format());
     return json;

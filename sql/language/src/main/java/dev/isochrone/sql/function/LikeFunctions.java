@@ -46,14 +46,18 @@ final class LikeFunctions {
   }
 
   /**
-   * After a mismatch only the last {@code %} takes another character, so the time is at most the
-   * product of the lengths.
+   * Tests the first argument against the pattern in the second. After a mismatch, only the latest
+   * {@code %} is retried with one more character, so the time is at most the product of the
+   * lengths.
+   *
+   * @param toText turns an argument into the string to compare, such as its lower case
    */
   private static boolean matches(FunctionCall call, Function<Object, String> toText) {
     String text = toText.apply(call.get(0));
     String pattern = toText.apply(call.get(1));
     int t = 0;
     int p = 0;
+    // Where the text and the pattern continue after the latest %. -1 means that there was no % yet.
     int retryText = 0;
     int retryPattern = -1;
     while (t < text.length()) {
@@ -97,6 +101,10 @@ final class LikeFunctions {
     return escape.isEmpty() ? NO_ESCAPE : escape.codePointAt(0);
   }
 
+  /**
+   * Rewrites a pattern with its own {@code ESCAPE} character into one that escapes with
+   * backslashes.
+   */
   private static String withBackslashes(String pattern, String escapeText) {
     int escape = escapeCharacter(escapeText);
     StringBuilder out = new StringBuilder();
@@ -122,6 +130,7 @@ final class LikeFunctions {
         }
         out.append('\\').append(character);
       } else if (c != escape && bracketDepth > 0) {
+        // A ] directly after [ or [^ is a member of the class, and does not close it.
         boolean isFirst = out.substring(out.length() - 2).matches(".\\[|\\[\\^");
         bracketDepth += c == '[' ? 1 : c == ']' && !isFirst ? -1 : 0;
         out.append(c == '\\' ? "\\\\" : character);

@@ -62,11 +62,17 @@ final class LtreeFunctions {
         call -> commonAncestor(IntStream.range(0, call.size()).mapToObj(call::text).toList()));
   }
 
+  /** Defines an operator that is true if {@code find} finds a path. */
   private static void test(Overloads o, String signature, int pathsAt, Test test) {
     o.scalar(signature, call -> find(call, pathsAt, test).isPresent());
   }
 
-  /** The first path of one operand that passes the test with any value of the other. */
+  /**
+   * Returns the first path of one operand that passes the test with any value of the other operand.
+   * Each operand is a single value or an array.
+   *
+   * @param pathsAt the index of the operand with the paths, 0 or 1
+   */
   private static Optional<String> find(FunctionCall call, int pathsAt, Test test) {
     List<?> others = each(call.get(1 - pathsAt));
     for (Object path : each(call.get(pathsAt))) {
@@ -126,7 +132,7 @@ final class LtreeFunctions {
     return -1;
   }
 
-  /** The longest path that is above all of them, and equal to none. */
+  /** Returns the longest path that is an ancestor of all the paths, and equal to none of them. */
   private static @Nullable String commonAncestor(List<?> paths) {
     if (paths.isEmpty() || paths.contains("")) {
       return null;

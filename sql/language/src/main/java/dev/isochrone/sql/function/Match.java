@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * An overload that can take some arguments, and what its polymorphic types stand for then.
+ * An overload that can take the arguments of one call, and what its polymorphic types stand for in
+ * that call. Arguments of the type {@code unknown}, such as untyped literals, fit any parameter.
  *
  * @param element the type of anyelement; unknown if no argument tells it
  * @param compatible the type of anycompatible
@@ -31,6 +32,8 @@ record Match(Overload overload, Type element, Type compatible) {
       }
     }
     Type element = elements.isEmpty() ? Types.UNKNOWN : elements.get(0);
+    // All anyelement arguments must have one type, which anynonarray and anyenum restrict. The
+    // anycompatible arguments need only share a category.
     if (!elements.stream().allMatch(element::isLike)
         || (signature.parameters().contains(Parameter.Pseudo.ANYNONARRAY)
             && element.element().isPresent())
@@ -63,6 +66,7 @@ record Match(Overload overload, Type element, Type compatible) {
     return overload.signature().parameter(index);
   }
 
+  /** Makes the routine for the call, with concrete types and the arguments' common collation. */
   Routine toRoutine(List<Type> arguments) {
     Signature signature = overload.signature();
     List<Type> types =
@@ -90,6 +94,10 @@ record Match(Overload overload, Type element, Type compatible) {
         overload.body().apply(types));
   }
 
+  /**
+   * Returns the type that a declared type has in this call. An argument that already has the
+   * declared type keeps its own {@code Type}, and with it details such as a record's fields.
+   */
   Type resolve(Parameter parameter, Type argument) {
     if (parameter instanceof Parameter.Concrete concrete) {
       return parameter.is(argument) || (parameter.is(Types.RECORD) && argument.isRow())

@@ -11,8 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The function {@code to_char} for numbers. A template has digits, group separators and a point.
- * Before them it may have {@code FM}, a currency sign and {@code S}, and after them {@code %}.
+ * The function {@code to_char} for numbers. It supports the templates that have digits, group
+ * separators and a point, such as {@code FM$999,990.00}. A template may begin with {@code FM}, a
+ * currency sign and {@code S}, and may end with {@code %}. In a template, {@code 9} is an optional
+ * digit, {@code 0} is a digit that is always printed, {@code S} asks for a sign, and {@code FM}
+ * turns padding off.
  */
 final class NumberPrinter {
   private static final Pattern TEMPLATE =
@@ -59,6 +62,10 @@ final class NumberPrinter {
     return print(rounded.toPlainString(), Math.copySign(1, number) < 0);
   }
 
+  /**
+   * Lays out a number that has no sign and is already rounded to the template's scale. A number
+   * that is too large for the template prints as {@code #} signs.
+   */
   private String print(String number, boolean isNegative) {
     int scale = fractionPattern.length();
     String whole = scale == 0 ? number : number.substring(0, number.length() - scale - 1);

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /** Arithmetic and rounding of {@code numeric}, with PostgreSQL's result scales. */
 final class NumericFunctions {
-  /** The least significant digits of a result that is not exact. */
+  /** A result that is not exact gets at least this many significant digits. */
   static final int DIGITS = 16;
 
   private static final int INEXACT_SCALE_MAX = 1000;
@@ -78,12 +78,20 @@ final class NumericFunctions {
     }
   }
 
+  /**
+   * Divides with PostgreSQL's result scale, which follows from an estimate of the quotient's size
+   * in digits of base 10,000.
+   */
   static BigDecimal divide(BigDecimal a, BigDecimal b) {
     int weight = weight(a) - weight(b) - (firstDigit(a) <= firstDigit(b) ? 1 : 0);
     return a.divide(divisor(b), inexactScale(4 * weight, a, b), RoundingMode.HALF_UP);
   }
 
-  /** The scale of a result with about so many digits before its point. */
+  /**
+   * Returns the scale for an inexact result that has about {@code integerDigits} digits before its
+   * point. The scale gives {@code DIGITS} significant digits, and is at least that of each input,
+   * up to a limit.
+   */
   static int inexactScale(int integerDigits, BigDecimal... inputs) {
     int scale = DIGITS - integerDigits;
     for (BigDecimal input : inputs) {

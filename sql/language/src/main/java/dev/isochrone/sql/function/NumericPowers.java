@@ -14,8 +14,9 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * Roots, powers and logarithms of {@code numeric}. Each estimates the size of its result as
- * PostgreSQL 15 does, takes its scale from that, and computes with some digits to spare.
+ * Roots, powers and logarithms of {@code numeric}. Each function estimates the size of its result
+ * as PostgreSQL 15 does, takes the result's scale from that estimate, and computes with some digits
+ * to spare. A <b>magnitude</b> is such an estimate: about the decimal exponent of a number.
  */
 final class NumericPowers {
   private static final int SPARE_DIGITS = 30;
@@ -70,6 +71,10 @@ final class NumericPowers {
         .divide(NumericFunctions.divisor(logarithm(base, needed)), scale, HALF_UP);
   }
 
+  /**
+   * Raises to a power: by repeated squaring if the exponent is an {@code int}, and otherwise as
+   * {@code exp(ln(base) * exponent)}.
+   */
   static BigDecimal power(BigDecimal base, BigDecimal exponent) {
     boolean isWhole = Numerics.trim(exponent).scale() == 0;
     MathErrors.checkPower(base.signum(), exponent.signum(), isWhole);
@@ -107,7 +112,10 @@ final class NumericPowers {
     return exponent < 0 ? ONE.divide(result, scale, HALF_UP) : result.setScale(scale, HALF_UP);
   }
 
-  /** Sums Taylor's series for a small fraction of the exponent, and squares the sum repeatedly. */
+  /**
+   * Computes e to the power of x. It sums Taylor's series for {@code x / 2^32}, where the series
+   * converges quickly, and then squares the sum 32 times.
+   */
   private static BigDecimal exponential(BigDecimal x, MathContext context) {
     if (context.getPrecision() > PRECISION_MAX) {
       throw SqlException.notSupported(
@@ -127,7 +135,10 @@ final class NumericPowers {
     return sum;
   }
 
-  /** Refines an estimate by Halley's method, each step of which triples the right digits. */
+  /**
+   * Computes the natural logarithm to at least {@code scale} digits after the point. It refines a
+   * double's estimate by Halley's method, each step of which triples the number of correct digits.
+   */
   private static BigDecimal logarithm(BigDecimal x, int scale) {
     BigDecimal y = BigDecimal.valueOf(log10(x) / LOG10_E);
     MathContext context = context(scale);
@@ -141,7 +152,10 @@ final class NumericPowers {
     return y;
   }
 
-  /** About the decimal exponent of the natural logarithm. */
+  /**
+   * Estimates the decimal exponent of {@code ln(x)}. Near 1, it uses that {@code ln(x)} is about
+   * {@code x - 1}.
+   */
   private static int lnMagnitude(BigDecimal x) {
     BigDecimal distance = x.subtract(ONE).abs();
     if (distance.compareTo(BigDecimal.valueOf(1, 1)) > 0) {

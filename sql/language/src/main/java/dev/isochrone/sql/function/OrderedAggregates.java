@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The aggregates of {@code WITHIN GROUP}. They get their rows sorted, and keep only a few. */
+/**
+ * The aggregates of {@code WITHIN GROUP}: {@code mode}, {@code percentile_disc} and {@code
+ * percentile_cont}. The caller sorts the rows, so each aggregate keeps only the few values that it
+ * needs.
+ */
 public final class OrderedAggregates {
   private OrderedAggregates() {}
 
@@ -68,6 +72,11 @@ public final class OrderedAggregates {
     }
   }
 
+  /**
+   * Computes one or several percentiles. The number of rows is known in advance, so the first row
+   * fixes the positions whose values must be kept. A row's arguments are the fractions and the
+   * value.
+   */
   private static final class Percentiles implements Accumulator.Ranked {
     private final boolean isContinuous;
     private final Type type;
@@ -80,6 +89,7 @@ public final class OrderedAggregates {
     private @Nullable Object fractions;
 
     private long rows;
+    /** The position of the next row, from 0. */
     private long next;
 
     Percentiles(boolean isContinuous, Type type, Environment environment) {
@@ -105,6 +115,7 @@ public final class OrderedAggregates {
           }
         }
       }
+      // This keeps the value only if its position is among the wanted ones.
       neighbors.replace(next++, arguments[1]);
     }
 
@@ -117,6 +128,9 @@ public final class OrderedAggregates {
           : valueAt(fractions);
     }
 
+    /**
+     * The percentile's position among the rows, from 0. A continuous one can lie between two rows.
+     */
     private double position(double fraction) {
       if (!(fraction >= 0 && fraction <= 1)) {
         throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(

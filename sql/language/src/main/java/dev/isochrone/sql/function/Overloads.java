@@ -85,7 +85,11 @@ public final class Overloads {
         types -> (Routine.Aggregate) environment -> body.apply(types, environment));
   }
 
-  /** Declares an overload that only PostgreSQL has, of a name that we have too. */
+  /**
+   * Declares an overload that PostgreSQL has and Isochrone lacks, so that a call of it fails as not
+   * supported. Without the declaration, the call would fail as undefined, or choose another
+   * overload of the name.
+   */
   public void lacking(String signature) {
     define(
         signature + " void",

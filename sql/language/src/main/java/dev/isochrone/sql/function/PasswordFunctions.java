@@ -27,10 +27,12 @@ final class PasswordFunctions {
       Pattern.compile("\\$2a\\$(0[4-9]|[12]\\d|3[01])\\$([./A-Za-z0-9]{22})");
   private static final int COST_DEFAULT = 6;
 
-  /** A hash can't be cancelled. This cost takes a few seconds. */
+  /**
+   * The highest cost of a Blowfish hash. A hash can't be cancelled, and this takes a few seconds.
+   */
   private static final int COST_MAX = 15;
 
-  /** MD5 reads the password a thousand times. */
+  /** Bounds the time of an MD5 hash, which reads the password a thousand times. */
   private static final int PASSWORD_LENGTH_MAX = 64 << 10;
 
   private PasswordFunctions() {}
@@ -90,7 +92,7 @@ final class PasswordFunctions {
     };
   }
 
-  /** 128 bits in 22 digits. */
+  /** Returns 128 random bits as 22 digits of bcrypt's base 64 alphabet. */
   private static String randomDigits(Environment environment) {
     byte[] bits =
         ByteBuffer.allocate(2 * Long.BYTES)

@@ -8,13 +8,24 @@ import dev.isochrone.sql.type.Environment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A compiled regular expression. It refuses each question that RE2 might answer differently. */
+/**
+ * A regular expression of PostgreSQL that is compiled for the library RE2 by {@link
+ * RegexTranslator}.
+ *
+ * <p>RE2 always agrees with PostgreSQL on whether a text matches. For some patterns it might choose
+ * other bounds for the match or its groups. Asking for those bounds then fails as not supported,
+ * instead of giving a different result.
+ */
 final class Regex {
   private final Pattern pattern;
 
-  /** What keeps RE2 from finding the same ends of a match as PostgreSQL. */
+  /**
+   * Names the feature of the pattern for which RE2 might find other bounds of a match than
+   * PostgreSQL. Empty if the bounds are the same.
+   */
   private final Optional<String> inexactPart;
 
+  /** Whether RE2 certainly captures the same groups as PostgreSQL. */
   private final boolean areGroupsExact;
 
   /** Whether the pattern is for a {@link FramedText}. */
@@ -36,6 +47,7 @@ final class Regex {
     this.isFramed = isFramed;
   }
 
+  /** Estimates the memory of the compiled pattern, in instructions. */
   int size() {
     // One instruction can hold a whole class of Unicode.
     return pattern.programSize() + pattern.pattern().length() / 64;
@@ -57,7 +69,10 @@ final class Regex {
     return new Search(text, from, environment);
   }
 
-  /** Moves from match to match. */
+  /**
+   * Moves from match to match in one text. Its indexes are those of the original text, although the
+   * matcher may count in a framed text, which is {@code width} times as long.
+   */
   final class Search {
     private final String text;
     private final Matcher matcher;
@@ -77,6 +92,7 @@ final class Regex {
           return false;
         }
         from = end();
+        // After an empty match, the next search begins one character later.
         if (start() == from) {
           from += from < text.length() ? Character.charCount(text.codePointAt(from)) : 1;
         }

@@ -78,7 +78,10 @@ final class RegexFunctions {
     }
   }
 
-  /** The lists of parameters that have the required ones and some of the further ones. */
+  /**
+   * Lists the parameters of all overloads of a function with optional parameters. For {@code
+   * "text"} and {@code "int4"} these are {@code (text)} and {@code (text, int4)}.
+   */
   private static List<String> optional(String required, String... further) {
     return IntStream.rangeClosed(0, further.length)
         .mapToObj(count -> Stream.of(further).limit(count).reduce(required, (a, b) -> a + ", " + b))
@@ -90,6 +93,7 @@ final class RegexFunctions {
     return index < call.size() ? call.text(index) : "";
   }
 
+  /** Returns an optional integer argument, or its default. Throws if it is below {@code min}. */
   private static int number(FunctionCall call, int index, int byDefault, int min) {
     long value = index < call.size() ? call.integer(index) : byDefault;
     if (value < min) {
@@ -99,7 +103,10 @@ final class RegexFunctions {
     return (int) value;
   }
 
-  /** The index at which a search starts. It may be past the end. */
+  /**
+   * Converts an optional argument, a start position that counts characters from 1, to an index into
+   * the string. The index may be past the end.
+   */
   private static int start(FunctionCall call, int index) {
     String text = call.text(0);
     int skipped = number(call, index, 1, 1) - 1;
@@ -115,9 +122,14 @@ final class RegexFunctions {
         isCitext || !call.type(0).rules().isAscii());
   }
 
-  /** Compiles a pattern for a search in this text. */
+  /**
+   * Compiles a pattern for a search in this text, or takes it from the cache.
+   *
+   * @param knowsUnicode whether classes and letter cases extend beyond ASCII
+   */
   static Regex compile(String text, String pattern, String flags, boolean knowsUnicode) {
-    // Both translations agree on ASCII, and that for ASCII is much smaller.
+    // If text and pattern are ASCII, the translations for ASCII and for Unicode agree, and the one
+    // for ASCII is much smaller.
     boolean isUnicode =
         knowsUnicode
             && !(CharMatcher.ascii().matchesAllOf(text)
@@ -139,6 +151,9 @@ final class RegexFunctions {
     return compile(call, flags).isFoundIn(call.text(0), call.environment());
   }
 
+  /**
+   * Returns the first group of the first match, or the whole match if the pattern has no groups.
+   */
   private static @Nullable String substring(FunctionCall call) {
     Regex.Search search = search(call, "", 0);
     return search.next() ? search.group(Math.min(1, compile(call, "").groupCount())) : null;
@@ -153,6 +168,10 @@ final class RegexFunctions {
     return count;
   }
 
+  /**
+   * Computes {@code regexp_substr(text, pattern, start, n, flags, group)}: a group of the nth
+   * match.
+   */
   private static @Nullable String nth(FunctionCall call) {
     int group = number(call, 5, 0, 0);
     boolean isWholeMatch = group == 1 && compile(call, flags(call, 4)).groupCount() == 0;
@@ -179,7 +198,10 @@ final class RegexFunctions {
     return matches;
   }
 
-  /** An empty match does not split at either end, or directly after another match. */
+  /**
+   * Splits the text at the matches. An empty match does not split at either end of the text, or
+   * directly after another match.
+   */
   private static List<String> split(FunctionCall call) {
     String text = call.text(0);
     Regex.Search search = search(call, flags(call, 2), 0);
@@ -213,6 +235,10 @@ final class RegexFunctions {
     return out.append(text, copied, text.length()).toString();
   }
 
+  /**
+   * Appends the replacement for one match. In the replacement, {@code \1} to {@code \9} stand for
+   * groups, {@code \&} for the whole match, and two backslashes for one.
+   */
   private static void expand(String replacement, Regex.Search match, StringBuilder out) {
     int i = 0;
     while (i < replacement.length()) {

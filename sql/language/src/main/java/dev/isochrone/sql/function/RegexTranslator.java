@@ -18,12 +18,18 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Translates PostgreSQL's regular expressions for RE2, which matches in linear time.
+ * Translates PostgreSQL's regular expressions for the library RE2, which matches in linear time. It
+ * is a recursive descent parser that writes RE2's syntax as it reads.
  *
- * <p>Both always agree on whether a text matches. PostgreSQL then takes the longest match, or the
- * shortest if the first quantifier is lazy, and gives each group in turn the longest part. RE2 can
- * take the longest match too, but fills groups as Perl does. The translator notes for which
- * patterns the results are certainly the same.
+ * <p>RE2 and PostgreSQL always agree on whether a text matches, but can differ in which part
+ * matches. PostgreSQL takes the longest match, or the shortest if the first quantifier is lazy, and
+ * gives each group in turn the longest part. RE2 can take the longest match too, but fills groups
+ * as Perl does. So the translator notes whether the bounds of a match, and those of the groups, are
+ * certainly the same ("exact"). {@link Regex} refuses to return bounds that are not.
+ *
+ * <p>The options are PostgreSQL's letters: {@code i} and {@code c} turn ignoring of case on and
+ * off, {@code x} and {@code t} turn ignoring of white space on and off, {@code q} makes the pattern
+ * a literal, and {@code n}, {@code m}, {@code p}, {@code w} and {@code s} say how newlines match.
  */
 final class RegexTranslator {
   /** Bounds RE2's program, in which repetitions are expanded, and with it RE2's recursion. */
@@ -37,8 +43,10 @@ final class RegexTranslator {
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?[=!]|#)|\\[\\[:[<>]:]]");
   private static final Pattern QUANTIFIER =
       Pattern.compile("(?:[*+?]|\\{(\\d{1,9})(?:,(\\d{0,9}))?})(\\?)?");
+  /** A quantifier where an atom must stand. */
   private static final Pattern MISPLACED = Pattern.compile("[*+?]|\\{\\d");
   private static final Pattern ANCHOR = Pattern.compile("[$^]|\\\\[AZyYmM]");
+  /** An atom that certainly matches a word character: no quantifier after it makes it optional. */
   private static final Pattern WORD_NEXT = Pattern.compile("(?:[\\w\\p{L}]|\\\\[wd])(?![*?{\\s])");
   private static final Pattern SHORTHAND = Pattern.compile("\\\\([dswDSW])");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:(\\w*):]");
@@ -62,6 +70,7 @@ final class RegexTranslator {
 
   private final String source;
   private final boolean isUnicode;
+  /** Whether the translation is for a {@link FramedText}, as word boundaries in Unicode need. */
   private boolean isFramed;
   private final StringBuilder out = new StringBuilder();
   private int position;
@@ -69,7 +78,7 @@ final class RegexTranslator {
   private int groups;
   private boolean hasLazy;
 
-  /** Where the last piece ends that certainly matches a word character. */
+  /** The index in the source after the last piece that certainly matches a word character. */
   private int wordEnd = -1;
 
   /** Whether there is a greedy quantifier, a quantified group or an alternative. */
@@ -95,6 +104,7 @@ final class RegexTranslator {
 
   private Regex regex() {
     checkSize(source.length() + options.length());
+    // The prefix ***= makes the rest a literal. The prefix ***: selects the default syntax.
     if (!options.contains("q") && accept("***=")) {
       options += "q";
     } else if (!options.contains("q")) {
@@ -123,7 +133,12 @@ final class RegexTranslator {
     return new Regex(out.toString(), hasLazy, inexactPart, areGroupsExact, isFramed);
   }
 
-  /** Like the other methods that translate a part, it returns the size of the part's program. */
+  /**
+   * Translates alternatives, up to a closing parenthesis or the end. Like the other methods that
+   * translate a part, it returns the size of the part's program.
+   *
+   * @param depth how many groups enclose the alternatives
+   */
   @CanIgnoreReturnValue
   private int alternatives(int depth) {
     int size = 1;
@@ -154,6 +169,7 @@ final class RegexTranslator {
         && IntStream.range(1, words.length).noneMatch(i -> words[i].startsWith(words[i - 1]));
   }
 
+  /** Translates an anchor, or an atom (a group or one character) with its quantifier. */
   private int piece(int depth) {
     if (accept(LOOKAROUND).isPresent()) {
       throw unsupported("lookahead, lookbehind and comments");
@@ -170,7 +186,9 @@ final class RegexTranslator {
     skipSpace();
     Optional<MatchResult> quantifier = accept(QUANTIFIER);
     if (isGroup && (quantifier.isPresent() || atom.contains("|"))) {
-      // PostgreSQL matches a group that captures nothing in one piece with its neighbors.
+      // A group with a quantifier or alternatives keeps the groups exact only if it is outermost,
+      // captures, and occurs at most once. PostgreSQL matches a group that captures nothing in one
+      // piece with its neighbors.
       boolean isAtMostOnce = quantifier.map(q -> q.group().equals("?")).orElse(true);
       areGroupsExact &= depth == 0 && groups > groupsBefore && isAtMostOnce;
       hasGreedy = true;
@@ -197,7 +215,7 @@ final class RegexTranslator {
     return size;
   }
 
-  /** Returns how often RE2 copies the atom. */
+  /** Translates a quantifier, and returns how often RE2 copies the atom for it. */
   private int quantifier(MatchResult quantifier) {
     hasLazy |= quantifier.group(3) != null;
     hasGreedy |= quantifier.group(3) == null;
@@ -216,6 +234,13 @@ final class RegexTranslator {
     return Math.max(1, max);
   }
 
+  /**
+   * Translates an anchor if one comes next, and tells whether it did.
+   *
+   * <p>RE2 has no anchors for the start of a word ({@code \m}) and its end ({@code \M}). A plain
+   * word boundary means the same if a word character certainly follows the start or precedes the
+   * end. Other uses are refused.
+   */
   private boolean anchor() {
 
     Optional<String> anchor = accept(ANCHOR).map(MatchResult::group);
@@ -314,7 +339,10 @@ final class RegexTranslator {
                 !SHORTHANDS.containsKey(letter)));
   }
 
-  /** Adds the other case itself, because RE2 would fold more than PostgreSQL. */
+  /**
+   * Writes a range of code points for use in brackets. If case is ignored, it adds the other cases
+   * itself, because RE2's own folding would match more characters than PostgreSQL's.
+   */
   private String range(int from, int to) {
     if (isUnicode && isSet("i", "c")) {
       return bounded(UnicodeClasses.withCases(from, to));
@@ -329,6 +357,7 @@ final class RegexTranslator {
     return range.toString();
   }
 
+  /** Reads one character, which may be an escape, and returns its code point. */
   private int character() {
     if (!accept("\\")) {
       return next("brackets [] not balanced");
@@ -356,7 +385,10 @@ final class RegexTranslator {
     return c;
   }
 
-  /** Of options that contradict each other, the last one counts. */
+  /**
+   * Whether one of the option letters in {@code on} is in force. Of options that contradict each
+   * other the last one counts, so a later letter of {@code off} cancels it.
+   */
   private boolean isSet(String on, String off) {
     return CharMatcher.anyOf(on).lastIndexIn(options) > CharMatcher.anyOf(off).lastIndexIn(options);
   }

@@ -7,8 +7,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aggregates of two variables, whose arguments are Y and X. Like the variances of {@link
- * Statistics}, they sum the products of the distances from the means.
+ * The aggregates of two variables, such as {@code corr}, whose arguments are Y and X. Like the
+ * variances of {@link Statistics}, they sum the products of the distances from the means: {@code
+ * xx} and {@code yy} sum the squared distances of X and of Y, and {@code xy} sums the product of
+ * both distances.
  */
 final class Regression implements Accumulator.Mergeable {
   private final Function<Regression, @Nullable Object> finish;

@@ -29,17 +29,21 @@ final class Resolution {
     return resolution.matches;
   }
 
+  /** Reduces the matches step by step. No step removes all of them. */
   private void narrow(boolean isOperator) {
     List<Type> known =
         arguments.stream().filter(type -> !type.is(Types.UNKNOWN)).distinct().toList();
     if (isOperator && known.size() == 1) {
+      // If one operand is an untyped literal, assume that it has the other operand's type.
       prefer(match -> positions().allMatch(i -> match.parameter(i).is(known.get(0))));
     }
+    // Keep the overloads with the most exact types, and then those with the most preferred types.
     keepMost(Parameter::is);
     keepMost((parameter, type) ->
         parameter.is(type) || (parameter.isPreferred() && parameter.category() == type.category()));
     preferCategoriesForUnknowns();
     if (known.size() == 1) {
+      // All typed arguments have the same type, so assume it for the untyped ones too.
       List<Type> assumed = Collections.nCopies(arguments.size(), known.get(0));
       prefer(match -> Match.of(match.overload(), assumed).isPresent());
     }
@@ -54,7 +58,12 @@ final class Resolution {
     prefer(match -> score.applyAsLong(match) == best);
   }
 
-  /** An unknown argument is a string if any overload takes one, or else what all of them take. */
+  /**
+   * Chooses a type category for each argument of unknown type: string ({@code S}) if any overload
+   * takes a string there, or else the one category that all overloads take. It keeps the overloads
+   * with these categories, and with the category's preferred type if any has it. If an argument has
+   * no such category, the step changes nothing.
+   */
   private void preferCategoriesForUnknowns() {
     Predicate<Match> fits = match -> true;
     for (int i : positions().filter(at -> arguments.get(at).is(Types.UNKNOWN)).toArray()) {

@@ -33,10 +33,16 @@ public final class Routines {
   private static final int ARGUMENTS_MAX = 100;
   private static final int CACHED_MAX = 4096;
 
-  /** The functions and operators of PostgreSQL. One that we lack is not the user's mistake. */
+  /**
+   * The names of PostgreSQL's functions and operators. A call of one that Isochrone lacks is
+   * reported as not supported, and not as the user's mistake.
+   */
   private static final ImmutableSet<String> POSTGRES_NAMES = readNames();
 
-  /** PostgreSQL 15 and our release 0.4.0 lack these, so applications have their own. */
+  /**
+   * The built-in functions that yield to a user's function of the same name. PostgreSQL 15 and
+   * Isochrone 0.4.0 lack them, so applications have defined their own.
+   */
   private static final Set<String> YIELDING =
       Set.of(
           "uuidv4", "uuidv7", "uuid_extract_timestamp", "uuid_extract_version", "verify_functions");
@@ -75,13 +81,19 @@ public final class Routines {
     return find(symbol, operands, /* isOperator= */ true);
   }
 
-  /** Whether PostgreSQL has a function of this name, which may then hide those of users. */
+  /**
+   * Whether a function of this name may hide users' functions: PostgreSQL has the name, or a
+   * built-in function has it and does not yield.
+   */
   public static boolean isBuiltIn(String name) {
     return POSTGRES_NAMES.contains(name)
         || (BUILT_IN.overloads.containsKey(name) && !isYielding(name));
   }
 
-  /** Whether a user's function hides ours of this name. Stored texts call ours with its schema. */
+  /**
+   * Whether the built-in function of this name yields: a user's function of the same name hides it.
+   * Stored texts therefore call the built-in one with its schema, {@code pg_catalog}.
+   */
   public static boolean isYielding(String name) {
     return YIELDING.contains(name);
   }
@@ -129,8 +141,9 @@ public final class Routines {
   }
 
   /**
-   * An operator of an extension needs an operand with a type of an extension. Otherwise it would
-   * make operators of untyped literals ambiguous, even in a database without the extension.
+   * Returns the overloads to choose from. An extension's operator is among them only if an operand
+   * has a type of an extension. Otherwise it would make operators of untyped literals ambiguous,
+   * even in a database without the extension.
    */
   private List<Overload> candidates(Key call) {
     List<Overload> all = overloads.get(call.name());

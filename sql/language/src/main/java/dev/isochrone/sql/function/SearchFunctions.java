@@ -73,6 +73,12 @@ public final class SearchFunctions {
                 call, document.apply(call), analyzer.apply(call).join(call.text(1), Operator.AND)));
   }
 
+  /**
+   * Defines the functions that turn text into lexemes under a text search configuration.
+   *
+   * @param config the first parameter in their signatures, or empty for the forms that use the
+   * session's configuration
+   */
   private static void defineAnalysis(
       Overloads overloads, String config, Function<FunctionCall, Analyzer> analyzer) {
     int at = config.isEmpty() ? 0 : 1;

@@ -34,6 +34,7 @@ final class Series {
   }
 
   private static Iterator<?> integers(FunctionCall call, long step) {
+    // The series ends where the next value would overflow.
     return series(
         call,
         Long.signum(step),

@@ -17,7 +17,7 @@ import org.apache.commons.codec.language.DoubleMetaphone;
 
 /** Makes different spellings comparable: Unicode's normal forms, unaccent and fuzzystrmatch. */
 final class SpellingFunctions {
-  /** The sources from which PostgreSQL generates its rules. */
+  /** Removes accents, by the Unicode rules from which PostgreSQL generates those of unaccent. */
   private static final Supplier<Transliterator> UNACCENT =
       Suppliers.memoize(() ->
           Transliterator.getInstance("Latin-ASCII; [[:Greek:]ёЁ] NFD; [\\u0300-\\u0362] Remove"));
@@ -82,8 +82,8 @@ final class SpellingFunctions {
   }
 
   /**
-   * Each rule is for one character. A whole text would take quadratic time, because ICU replaces in
-   * place.
+   * Removes accents one character at a time, which suffices because each rule is for one character.
+   * Transliterating a whole text would take quadratic time, because ICU replaces in place.
    */
   private static String unaccent(String text) {
     StringBuilder out = new StringBuilder();
@@ -92,12 +92,15 @@ final class SpellingFunctions {
     return out.toString();
   }
 
-  /** ICU puts a blank before a fraction. */
+  /** Removes the accents of one character, and the blank that ICU puts before a fraction. */
   private static String withoutAccent(int c) {
     return UNACCENT.get().transliterate(Character.toString(c)).replaceFirst("^ (?=\\d)", "");
   }
 
-  /** PostgreSQL's variant, in which any other character separates equal sounds. */
+  /**
+   * Computes PostgreSQL's variant of Soundex. Two letters with the same sound count as one only if
+   * they are adjacent; any other character between them separates them.
+   */
   private static String soundex(String written) {
     String text = LETTERS.negate().trimLeadingFrom(Ascii.toUpperCase(written));
     StringBuilder code = new StringBuilder(text.substring(0, Math.min(1, text.length())));

@@ -80,7 +80,12 @@ final class Statistics {
     }
   }
 
-  /** Defines a variance and its root. A sample loses one degree of freedom. */
+  /**
+   * Defines a variance and its root, the standard deviation.
+   *
+   * @param lost the degrees of freedom that are subtracted from the count: 1 for a sample, and 0
+   * for a population
+   */
   private static void spread(Overloads overloads, String variance, String deviation, int lost) {
     floats(
         overloads,
@@ -154,7 +159,11 @@ final class Statistics {
     }
   }
 
-  /** Sums numbers of one scale in a {@code long}, and passes that on before it overflows. */
+  /**
+   * A fast path in front of a {@code Total}. It sums the unscaled values of numbers with the same
+   * scale in a {@code long}. It flushes that sum into the total when the scale changes, before an
+   * overflow, and when the result is needed.
+   */
   private static final class ExactTotal implements Accumulator.Mergeable {
     private final Total<?> total;
     private long sum;
@@ -207,7 +216,10 @@ final class Statistics {
     }
   }
 
-  /** The exact sums of the values and of their squares. */
+  /**
+   * The variance or standard deviation of exact numbers, from the sums of the values and of their
+   * squares.
+   */
   private static final class ExactMoments implements Accumulator.Mergeable {
     private final int lost;
     private final UnaryOperator<BigDecimal> fromVariance;
@@ -255,7 +267,10 @@ final class Statistics {
     }
   }
 
-  /** The sum, and the squared distances from the mean by the method of Youngs and Cramer. */
+  /**
+   * The count, the sum, and the sum of the squared distances from the mean, for averages and
+   * variances of floats. It updates the squares by the method of Youngs and Cramer.
+   */
   private static final class FloatMoments implements Accumulator.Mergeable {
     private final Function<FloatMoments, @Nullable Double> finish;
     private double count;
@@ -290,7 +305,7 @@ final class Statistics {
       return count == 0 ? null : List.of(count, sum, squares);
     }
 
-    /** By the formula of Chan, Golub and LeVeque. */
+    /** Adds another accumulator's state, by the formula of Chan, Golub and LeVeque. */
     @Override
     public void merge(Object state) {
       List<?> parts = (List<?>) state;

@@ -66,7 +66,10 @@ final class TextFormat {
     return Names.quote(value);
   }
 
-  /** The text of the argument at the position, or without one of the next argument. */
+  /**
+   * Returns the text of the argument at the position. Without a position, it takes the argument
+   * after the last one used.
+   */
   private @Nullable String argument(@Nullable String position) {
     lastArgument = position == null ? lastArgument + 1 : (int) number(position);
     if (lastArgument == 0) {

@@ -116,6 +116,7 @@ final class TextFunctions {
     return index < 0 ? 0 : text.codePointCount(0, index) + 1L;
   }
 
+  /** Returns the text from a position on, which counts characters from 1. */
   static String rest(String text, long from) {
     return text.substring(Texts.offset(text, from - 1));
   }
@@ -135,7 +136,11 @@ final class TextFunctions {
     return concatenate(head + part, rest(text, from + count));
   }
 
-  /** The function is {@code ltrim}, {@code rtrim} or {@code btrim}. */
+  /**
+   * Removes the given characters from one or both ends of a text.
+   *
+   * @param function {@code ltrim}, {@code rtrim} or {@code btrim}
+   */
   static String trim(String function, String text, String characters) {
     BitSet set = new BitSet();
     characters.codePoints().forEach(set::set);
@@ -223,7 +228,10 @@ final class TextFunctions {
     return index >= 0 && index < parts.size() ? parts.get((int) index) : "";
   }
 
-  /** A NULL separator splits into characters. The third argument is the text that means NULL. */
+  /**
+   * Splits a text for {@code string_to_array} and {@code string_to_table}. A NULL separator splits
+   * into characters. Fields that equal the third argument become NULL.
+   */
   private static List<@Nullable String> fields(FunctionCall call) {
     List<@Nullable String> fields = new ArrayList<>();
     if (call.orNull(0) instanceof String text && !text.isEmpty()) {

@@ -154,7 +154,10 @@ final class TimeArithmetic {
     return TimeFunctions.zoned(timestamp, call.environment().timeZone()).toLocalDateTime();
   }
 
-  /** Subtracts field by field. A borrowed month is as long as that of the earlier timestamp. */
+  /**
+   * Subtracts field by field, as the function {@code age} does. If the days are negative it borrows
+   * a month, which is as long as the month of the earlier timestamp.
+   */
   private static Interval age(LocalDateTime end, LocalDateTime start) {
     if (end.isBefore(start)) {
       return age(/* end= */ start, /* start= */ end).negate();
@@ -170,6 +173,10 @@ final class TimeArithmetic {
     return Interval.of(months, days, Math.floorMod(micros, Times.DAY));
   }
 
+  /**
+   * Computes {@code date_bin}: rounds a timestamp down to a whole number of strides from the
+   * origin.
+   */
   private static Object bin(Interval stride, Object timestamp, Object origin) {
     if (!isFinite(timestamp)) {
       return timestamp;

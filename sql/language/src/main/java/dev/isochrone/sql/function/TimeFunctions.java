@@ -98,7 +98,7 @@ final class TimeFunctions {
     return date(year < 0 ? year + 1 : year, call.integer(1), call.integer(2));
   }
 
-  /** Checks the fields of a date. The year before 1 is 0. */
+  /** Makes a date, and throws if a field is out of range. The year 0 is 1 BC. */
   static LocalDate date(long year, long month, long day) {
     try {
       return Times.check(LocalDate.of((int) year, (int) month, (int) day));

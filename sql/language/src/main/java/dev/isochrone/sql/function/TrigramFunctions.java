@@ -7,11 +7,16 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
-/** The functions of pg_trgm. The binder writes its operators in terms of them. */
+/**
+ * The functions of the extension pg_trgm, which compare texts by their {@link Trigrams}. The binder
+ * rewrites the extension's operators into calls of these functions.
+ */
 public final class TrigramFunctions {
   /**
-   * Of a text and a threshold: trigrams of which each text that is so similar has one. Empty if
-   * there are none such.
+   * The name of an internal function by which an index finds similar texts. It takes a text and a
+   * threshold, and returns some of the text's trigrams. Every text whose similarity reaches the
+   * threshold has at least one of them. The result is empty if the threshold is too low to promise
+   * a common trigram.
    */
   public static final String NEEDED = "isochrone_needed_trigrams";
 
@@ -38,7 +43,7 @@ public final class TrigramFunctions {
     return all.build().toArray();
   }
 
-  /** Sorted. */
+  /** Returns the distinct trigrams of a text, sorted. */
   private static long[] setOf(String text) {
     return LongStream.of(listOf(text)).sorted().distinct().toArray();
   }
@@ -57,13 +62,16 @@ public final class TrigramFunctions {
     return trigram -> Arrays.binarySearch(set, trigram) >= 0;
   }
 
+  /** The similarity of two sets of these sizes: their common members, divided by all members. */
   private static float share(long common, int left, int right) {
     return common == 0 ? 0 : (float) common / (float) (left + right - common);
   }
 
   /**
-   * A similar text has at least the threshold's share of these trigrams, so it can't lack more than
-   * the rest. Those that begin words are the most frequent, and sort first.
+   * Computes {@code NEEDED}. A similar text shares at least {@code commonMin} of this text's
+   * trigrams. So if any {@code commonMin - 1} trigrams are left out, it still has one of the rest.
+   * The method leaves out those that sort first, because they begin words, and are the most
+   * frequent.
    */
   private static SqlArray needed(String text, Double threshold) {
     long[] all = setOf(text);
@@ -75,8 +83,10 @@ public final class TrigramFunctions {
   }
 
   /**
-   * The similarity of a text to the best run of another's trigrams. As in PostgreSQL, the search is
-   * greedy: the run grows at its end, and gives up its beginning for good when that helps.
+   * Computes {@code word_similarity}: the similarity of the first argument to the best <b>run</b>
+   * of consecutive trigrams in the second. As in PostgreSQL, the search is greedy. The run grows at
+   * its end. For each end, the beginning moves forward to where the similarity is highest, and
+   * never moves back.
    *
    * @param isStrict whether a run has only whole words
    */
@@ -84,6 +94,7 @@ public final class TrigramFunctions {
     long[] wanted = setOf(call.text(0));
     LongPredicate isWanted = isIn(wanted);
     long[] text = listOf(call.text(1));
+    // The distinct trigrams of the run, each with its last position.
     Map<Long, Integer> lastInRun = new HashMap<>();
     int begin = 0;
     float best = 0;
@@ -102,6 +113,7 @@ public final class TrigramFunctions {
           bestHere = here;
           begin = at;
         }
+        // Drop this trigram from the run. The counts change only if it does not occur again.
         if (lastInRun.getOrDefault(text[at], -1) == at) {
           distinct--;
           common -= isWanted.test(text[at]) ? 1 : 0;

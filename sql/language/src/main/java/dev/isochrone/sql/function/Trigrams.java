@@ -14,13 +14,20 @@ public final class Trigrams {
   private static final long LETTER = (1L << BITS) - 1;
   private static final long BLANKS = ((long) ' ' << BITS) | ' ';
 
-  /** In some languages, the lower case of these is an i with further marks. */
+  /**
+   * In some languages, the lower case of these letters is an i with further marks. So a pattern's
+   * trigrams leave them out.
+   */
   private static final String DOTTED = "İÌÍĨ";
 
   private final LongConsumer sink;
+  /** The last three code points that were read, with the newest in the lowest bits. */
   private long window = BLANKS;
 
-  /** How many of the window's last code points are certain. */
+  /**
+   * How many of the window's last code points are certain. A wildcard in a pattern resets it to 0,
+   * and a trigram is given to the sink only from 3 on.
+   */
   private int known = 2;
 
   private Trigrams(LongConsumer sink) {
@@ -35,8 +42,8 @@ public final class Trigrams {
   }
 
   /**
-   * Gives trigrams that each match of a {@code LIKE} or {@code ILIKE} pattern has, after {@link
-   * #fold}.
+   * Gives trigrams that every text matching a {@code LIKE} or {@code ILIKE} pattern must have, if
+   * the trigrams of both are compared after {@link #fold}. For {@code %tea%} that is only "tea".
    */
   public static void ofPattern(String pattern, LongConsumer sink) {
     Trigrams reader = new Trigrams(sink);
@@ -75,8 +82,8 @@ public final class Trigrams {
   }
 
   /**
-   * Joins the letters that {@code ILIKE} takes as equal in any language. Indexes store the result,
-   * so it must never change.
+   * Maps all letters that {@code ILIKE} takes as equal in any language to the same letter. Indexes
+   * store the result, so it must never change.
    */
   public static String fold(String trigram) {
     StringBuilder folded = new StringBuilder();

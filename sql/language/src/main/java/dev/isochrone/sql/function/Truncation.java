@@ -54,7 +54,8 @@ final class Truncation {
     LocalDateTime local = Times.toLocal(instant, zone);
     long micros = unit.length().micros();
     if (micros != 0) {
-      // Within a day the offset stays, even if the clocks were changed.
+      // For an hour or a smaller unit, the result keeps the value's offset from UTC, even if the
+      // clocks were changed that day.
       return Times.check(
           instant.minus(Times.toMicros(local.toLocalTime()) % micros, ChronoUnit.MICROS));
     }

@@ -36,7 +36,7 @@ final class UnicodeClasses {
 
   private UnicodeClasses() {}
 
-  /** False for the classes that have only ASCII. */
+  /** Whether the class has a definition for Unicode. False for the classes that have only ASCII. */
   static boolean has(String name) {
     return CLASSES.containsKey(name);
   }

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small functions that only the node of a session runs, because partitions of release 0.3.0 lack
- * them.
+ * Small functions, such as {@code pg_sleep} and {@code num_nulls}, that run only at the gateway and
+ * never at a partition, because nodes of release 0.3.0 lack them.
  */
 public final class UtilityFunctions {
   private static final Duration POLL = Duration.ofMillis(10);
@@ -58,7 +58,10 @@ public final class UtilityFunctions {
     return "";
   }
 
-  /** Takes an array of keys and one of values, or one array in which they alternate. */
+  /**
+   * Builds the text for {@code json_object}. The call has an array of keys and an array of values,
+   * or one array in which keys and values alternate.
+   */
   private static String object(FunctionCall call) {
     List<@Nullable Object> keys = call.<SqlArray>get(0).elements();
     List<@Nullable Object> values = call.<SqlArray>get(call.size() - 1).elements();

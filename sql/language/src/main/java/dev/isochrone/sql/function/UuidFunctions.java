@@ -24,7 +24,10 @@ final class UuidFunctions {
     o.add("uuid_extract_timestamp(uuid) timestamptz", UuidFunctions::timestamp);
   }
 
-  /** The steps within a millisecond keep the order of the calls. */
+  /**
+   * Makes a version 7 UUID: the time in milliseconds, plus the optional interval, then a 12-bit
+   * step, then random bits. The step keeps calls within one millisecond in order.
+   */
   private static UUID ordered(FunctionCall call) {
     Environment environment = call.environment();
     long steps = environment.nextTimeStep();

@@ -19,8 +19,17 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns texts into vectors and queries, with one configuration. Not thread-safe. */
+/**
+ * Turns texts into {@code tsvector} and {@code tsquery} values under one text search configuration.
+ * It splits a text into tokens, lowers them, drops stop words and stems the rest. The results are
+ * <b>lexemes</b>: in {@code english}, "The Cats" gives only {@code cat}, at position 2. Not
+ * thread-safe.
+ */
 public final class Analyzer {
+  /**
+   * An operand of a web search. Group 1 has the signs before it, where each minus negates. Group 2
+   * is a quoted phrase, and group 3 a bare word.
+   */
   private static final Pattern WEB_OPERAND =
       Pattern.compile("(?U)([-\\s!&|()<]*+)(?:\"([^\"]*+)\"?|(.[^\\s!&|()<:\"]*+))");
   private static final Pattern WEB_OR =
@@ -34,14 +43,20 @@ public final class Analyzer {
     String name = SearchConfigs.nameOf(config);
     this.environment = environment;
     this.stemmer = config == SearchConfigs.SIMPLE ? word -> word : new Language(name)::stem;
+    // As in PostgreSQL, these languages have their own scripts, and treat ASCII words as English.
     this.asciiStemmer =
         (name.equals("russian") || name.equals("hindi")) ? new Language("english")::stem : stemmer;
   }
 
-  /** A token, its lexeme or an empty text, and the number of indexed tokens up to it. */
+  /**
+   * A token after analysis.
+   *
+   * @param lexeme empty for a stop word, and for a token that is not indexed, such as a space
+   * @param position the number of indexed tokens up to and including this one
+   */
   record Word(Tokenizer.Token token, String lexeme, int position) {}
 
-  /** Returns the position of the last word. */
+  /** Gives each token of the text to {@code out}, and returns the position of the last word. */
   @CanIgnoreReturnValue
   int analyze(String text, Consumer<Word> out) {
     int[] position = {0};
@@ -72,7 +87,10 @@ public final class Analyzer {
         : lower;
   }
 
-  /** Leaves a position free between two texts, so that no phrase spans them. */
+  /**
+   * Computes {@code to_tsvector} for one text or several. It leaves a position free between two
+   * texts, so that no phrase spans them.
+   */
   public TsVector vector(List<String> texts) {
     TsVector.Builder vector = new TsVector.Builder(TsVector.OCCURRENCES_MAX - 1);
     int end = 0;
@@ -93,14 +111,14 @@ public final class Analyzer {
     return vector.build();
   }
 
-  /** {@code to_tsquery}. */
+  /** Computes {@code to_tsquery}. An operand with several words becomes a phrase. */
   public TsQuery query(String text) {
     return TsQueryParser.parse(
         text,
         operand -> join(operand.word(), Operator.PHRASE, operand.weights(), operand.isPrefix()));
   }
 
-  /** All lexemes of a text, with an operator between them. */
+  /** Makes a query of all lexemes of a text, with the operator between them. */
   public TsQuery join(String text, Operator operator) {
     return join(text, operator, 0, /* isPrefix= */ false);
   }

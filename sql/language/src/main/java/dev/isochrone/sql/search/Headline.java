@@ -18,22 +18,34 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * {@code ts_headline}: chooses the parts of a text that fit a query best, and marks its words
- * there.
+ * Computes {@code ts_headline}: chooses the parts of a text that fit a query best, and highlights
+ * the query's words there. The steps follow PostgreSQL's:
+ *
+ * <ol>
+ * <li>Split the text into tokens. A token is <b>marked</b> if an operand of the query names it.
+ * <li>Find the <b>covers</b>: from each marked token, the shortest span that matches the query.
+ * <li>Show the best cover, grown or cut to between {@code MinWords} and {@code MaxWords} words.
+ * With {@code MaxFragments}, show several <b>fragments</b> of covers instead. If there is no cover,
+ * show the text's beginning.
+ * </ol>
+ *
+ * <p>A span should not begin or end at a <b>poor end</b>: an unmarked token that is no word, is a
+ * number, or is short. All indexes and bit sets in this class count tokens.
  */
 public final class Headline {
   private static final int TOKENS_MAX = 250_000;
 
-  /** Tokens, including both ends. */
+  /** The tokens from {@code first} to {@code last}, including both. */
   private record Span(int first, int last) {}
 
   private final HeadlineOptions options;
   private final Environment environment;
   private final List<Tokenizer.Token> tokens = new ArrayList<>();
 
-  /** One for each token. */
+  /** For each token, its position and the operands that it satisfies. */
   private final List<Hit> hits = new ArrayList<>();
 
+  /** The tokens that count as words for the limits of length. */
   private final BitSet words = new BitSet();
   private final BitSet marked = new BitSet();
   private final BitSet shown = new BitSet();
@@ -88,7 +100,9 @@ public final class Headline {
     }
   }
 
-  /** The shortest match from each marked token, unless it is far longer than the result. */
+  /**
+   * Finds the shortest match from each marked token on, unless it is far longer than the result.
+   */
   private List<Span> covers(TsQuery query) {
     double tokensMax =
         Math.max(100, 10.0 * options.wordsMax()) * Math.max(1, options.fragmentsMax());
@@ -106,6 +120,9 @@ public final class Headline {
         .toList();
   }
 
+  /**
+   * Shows one cover. It prefers a cover that fits whole, then more marked tokens, then a good end.
+   */
   private void showBest(List<Span> covers) {
     record Choice(Span span, boolean isWhole) {}
     covers.stream()
@@ -121,7 +138,11 @@ public final class Headline {
         .ifPresent(best -> shown.set(best.span.first, best.span.last + 1));
   }
 
-  /** Gives a cover an allowed length, and good ends if it can. */
+  /**
+   * Returns the span to show for a cover. A cover that reaches {@code MaxWords} is cut there, and
+   * then shortened while it has a poor end. A shorter cover grows forward to {@code MinWords} and
+   * on to a good end. If the text ends before {@code MinWords}, the span grows backward too.
+   */
   private Span fit(Span cover) {
     int first = cover.first;
     int last = forward(first, options.wordsMax(), cover.last);
@@ -152,7 +173,10 @@ public final class Headline {
     return isPoorEnd(end) && count(words, first, last) < options.wordsMax();
   }
 
-  /** Cuts the covers into fragments, and prefers those with many marks and few words. */
+  /**
+   * Cuts the covers into fragments of about {@code MaxWords} words at most, and shows the best that
+   * don't overlap. It prefers many marked tokens, and then few words.
+   */
   private void showFragments(List<Span> covers) {
     Set<Span> fragments = new LinkedHashSet<>();
     for (Span cover : covers) {
@@ -177,6 +201,10 @@ public final class Headline {
     }
   }
 
+  /**
+   * Shows a fragment with words of context on both sides, up to {@code MaxWords} in all. The
+   * context stops at tokens that are already shown, and loses its poor ends.
+   */
   private void showCentered(Span span) {
     int before = (options.wordsMax() - count(words, span.first, span.last)) / 2;
     int first = span.first;
@@ -196,7 +224,10 @@ public final class Headline {
     shown.set(first, last + 1);
   }
 
-  /** The token that completes a number of words, or else the limit. */
+  /**
+   * Counts {@code wanted} words from {@code first} on, and returns the last one's index, at most
+   * {@code limit}.
+   */
   private int forward(int first, int wanted, int limit) {
     environment.checkCancelled();
     int last = first - 1;
@@ -206,6 +237,10 @@ public final class Headline {
     return last;
   }
 
+  /**
+   * Counts {@code wanted} words back from {@code last}, and returns the first one's index, at least
+   * 0.
+   */
   private int backward(int last, int wanted) {
     int first = last + 1;
     for (int length = 0; length < wanted && first > 0; ) {
@@ -228,6 +263,10 @@ public final class Headline {
             || token.text().getBytes(UTF_8).length <= options.shortWord());
   }
 
+  /**
+   * Lists the texts of the shown tokens, with highlights, and a delimiter between fragments. A
+   * hyphenated word or URL is left out, because its parts follow as tokens.
+   */
   private List<String> pieces() {
     List<String> pieces = new ArrayList<>();
     for (int at : shown.stream().toArray()) {

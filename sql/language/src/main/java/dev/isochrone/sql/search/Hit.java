@@ -8,13 +8,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An occurrence in a document, with the operands of a query that it satisfies. */
+/** A word in a document, with the operands of a query that it satisfies. */
 record Hit(int position, int weight, List<Lexeme> operands) {
-  /** How many of the first hits a query needs to match; 0 if it never does. */
+  /**
+   * Returns the length of the shortest prefix of the hits that matches the query, or 0 if none
+   * does. The hits may be in ascending or descending order.
+   */
   static int countUntilMatch(List<Hit> hits, TsQuery query, Environment environment) {
     if (hits.isEmpty()) {
       return 0;
     }
+    // Count positions from the lowest hit, which gets bit 1. Bit 0 would mean an unknown position.
     int origin = Math.min(hits.get(0).position, hits.get(hits.size() - 1).position) - 1;
     Map<Lexeme, BigInteger> seen = new HashMap<>();
     QueryMatch match =

@@ -20,7 +20,10 @@ import org.tartarus.snowball.SnowballStemmer;
 final class Language {
   private static final int STEMMED_BYTES_MAX = 1_000;
 
-  /** The stop words that only one of Lucene and PostgreSQL has. */
+  /**
+   * The stop words that only one of Lucene and PostgreSQL has. Adding those that Lucene's list
+   * lacks, and removing the others, gives PostgreSQL's list.
+   */
   private static final Map<String, String> DIFFERENCES =
       Map.of(
           "english", "can cannot could don just now ought s t will would",

@@ -12,18 +12,20 @@ import java.util.BitSet;
 import java.util.function.Function;
 
 /**
- * Tests a query against a document.
+ * Tests a {@code tsquery} against a document, as {@code @@} does. Phrases need positions, so a set
+ * of positions is a {@code BigInteger} with one bit for each. For {@code a <-> b}, the bits of
+ * {@code a} are shifted by one and intersected with those of {@code b}.
  *
- * @param positions a bit for each place where an operand occurs; bit 0 stands for an unknown
- *     position
+ * @param positions gives a bit for each position where an operand occurs. Bit 0 stands for an
+ * occurrence with an unknown position, as in a stripped vector
  */
 public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment environment) {
   /**
    * The matches of a part of a phrase.
    *
-   * @param ends a bit for each position where one ends. A negation has endless ones, and so is
-   *     negative
-   * @param width from the first position of a match to its last
+   * @param ends a bit for each position where a match ends. A negation matches at infinitely many
+   * positions, so its number is negative
+   * @param width the distance from the first position of a match to its last
    */
   private record Spans(BigInteger ends, int width) {
     static final Spans NONE = new Spans(BigInteger.ZERO, 0);
@@ -32,6 +34,7 @@ public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment env
       return ends.signum() == 0;
     }
 
+    /** Whether an operand had an unknown position: bit 0 is set, or is clear in a negation. */
     boolean isUnknown() {
       return ends.testBit(0) != (ends.signum() < 0);
     }
@@ -40,7 +43,7 @@ public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment env
       return new Spans(ends.not(), width);
     }
 
-    /** Keeps their starts. */
+    /** Extends the matches to a greater width. Their starts stay, so their ends move. */
     Spans widen(int to) {
       return ends.signum() < 0
           ? negate().widen(to).negate()
@@ -78,6 +81,7 @@ public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment env
           : (test(pair.left()) || test(pair.right()));
     }
     Spans spans = spans(query);
+    // An unknown position suffices for a single lexeme, but not for a phrase.
     return !spans.isEmpty() && (query instanceof Lexeme || !spans.isUnknown());
   }
 
@@ -91,6 +95,10 @@ public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment env
     return query instanceof TsQuery.Not not ? spans(not.operand()).negate() : Spans.NONE;
   }
 
+  /**
+   * Applies an operator within a phrase. There, the sides of {@code AND} and {@code OR} are aligned
+   * at their starts, and the result has the greater width.
+   */
   private static Spans join(Spans left, TsQuery.Pair pair, Spans right) {
     if (left.isEmpty() || right.isEmpty()) {
       Spans other = left.isEmpty() ? right : left;

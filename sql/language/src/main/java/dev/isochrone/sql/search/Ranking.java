@@ -19,10 +19,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Rates how well a vector fits a query. The formulas and their rounding give PostgreSQL's numbers.
+ * Rates how well a vector fits a query, for {@code ts_rank} and {@code ts_rank_cd}. The formulas
+ * and their rounding give PostgreSQL's numbers, so the casts to {@code float} matter.
  *
- * @param weights for D, C, B and A
- * @param normalization bits that choose what divides the rank
+ * @param weights what an occurrence with the weight D, C, B and A counts
+ * @param normalization bits that choose what divides the rank; see the {@code BY_} constants
  */
 public record Ranking(
     List<Float> weights,
@@ -40,10 +41,14 @@ public record Ranking(
   private static final int BY_ITSELF = 32;
   private static final double SUM_OF_INVERSE_SQUARES = 1.64493406685;
   private static final int NEAR_DISTANCE_MAX = 100;
+  /** Stands in for the occurrences of a lexeme that has no positions. */
   private static final ImmutableIntArray UNKNOWN =
       ImmutableIntArray.of(TsVector.occurrence(TsVector.POSITION_MAX, 0));
 
-  /** {@code ts_rank}. */
+  /**
+   * Computes {@code ts_rank}. If the query's top operator needs several words, the rank is their
+   * proximity. Otherwise it is their frequency.
+   */
   public float byFrequency() {
     if (vector.lexemes().isEmpty() || query.isEmpty()) {
       return 0;
@@ -59,7 +64,12 @@ public record Ranking(
     return has(BY_ITSELF) ? rank / (rank + 1) : rank;
   }
 
-  /** The nth occurrence of a lexeme counts 1/n², but its heaviest one counts fully. */
+  /**
+   * Averages the operands' scores. The nth occurrence of a lexeme counts its weight divided by n²,
+   * except that the heaviest occurrence counts fully.
+   *
+   * @param operands for each operand, the occurrences of each lexeme that it names
+   */
   private float frequency(Collection<List<ImmutableIntArray>> operands) {
     float rank = 0;
     for (ImmutableIntArray occurrences : Iterables.concat(operands)) {
@@ -80,7 +90,10 @@ public record Ranking(
     return rank / operands.size();
   }
 
-  /** Combines the closeness of all pairs of occurrences like independent probabilities. */
+  /**
+   * Rates how near the occurrences of different operands are to each other. It combines the
+   * closeness of all pairs like independent probabilities. A rank of -1 means no pair so far.
+   */
   private float proximity(Collection<List<ImmutableIntArray>> operands) {
     float rank = -1;
     List<ImmutableIntArray> earlier = new ArrayList<>();
@@ -90,6 +103,7 @@ public record Ranking(
           rank = addPairs(rank, own, other);
         }
       }
+      // If a prefix names several lexemes, later operands are paired only with the last of them.
       Streams.findLast(lexemes.stream()).ifPresent(earlier::add);
     }
     return rank < 0 ? 1e-20f : rank;
@@ -115,8 +129,9 @@ public record Ranking(
   }
 
   /**
-   * {@code ts_rank_cd}. A cover is a shortest run of hits that matches (Clarke, Cormack and
-   * Tudhope, 2000).
+   * Computes {@code ts_rank_cd}. A cover is a shortest run of hits that matches the query (Clarke,
+   * Cormack and Tudhope, 2000). Each cover adds the harmonic mean of its hits' weights, divided by
+   * one plus the number of other words in it.
    */
   public float byCoverDensity() {
     double rank = 0;
@@ -125,6 +140,7 @@ public record Ranking(
     int covers = 0;
     List<Hit> rest = hits();
     for (int end; (end = Hit.countUntilMatch(rest, query, environment)) > 0; covers++) {
+      // The forward search has found the cover's end. Search backward from there for its beginning.
       int size = Hit.countUntilMatch(Lists.reverse(rest.subList(0, end)), query, environment);
       int first = rest.get(end - size).position();
       int last = rest.get(end - 1).position();
@@ -169,6 +185,12 @@ public record Ranking(
     return hits;
   }
 
+  /**
+   * The divisors that {@code normalization} asks for, with 1 for each of the others.
+   *
+   * @param logOfBase the natural logarithm of the base for {@code BY_LOG_LENGTH}, in which the two
+   * ranks differ
+   */
   private double[] divisors(double logOfBase) {
     int lexemes = vector.lexemes().size();
     int length = vector.lexemes().values().stream().mapToInt(all -> orUnknown(all).length()).sum();

@@ -19,11 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Divides a text into the tokens of PostgreSQL's default parser. A hyphenated word or a URL is
- * followed by its parts.
+ * Divides a text into the tokens of PostgreSQL's default parser. At each position it tries the
+ * regular expressions of {@code RULES} in order. A hyphenated word (a <b>compound</b>) or a URL is
+ * followed by its parts: {@code e-mail} gives {@code e-mail}, {@code e}, {@code -} and {@code
+ * mail}.
  *
- * <p>The patterns run on the <b>shape</b> of the text, in which one character stands for each class
- * beyond ASCII. The classes are ICU's, so that indexes don't depend on the JDK.
+ * <p>The patterns run on the <b>shape</b> of the text, a copy with the same length. In the shape,
+ * ASCII is in lower case, and one character stands for each class beyond ASCII: {@code é} for
+ * letters and digits, {@code ¨} for combining marks, a blank for spaces, and {@code ¤} for the
+ * rest. The classes are ICU's, so that indexes don't depend on the JDK.
  */
 final class Tokenizer {
   enum Kind {
@@ -51,7 +55,12 @@ final class Tokenizer {
 
   record Token(Kind kind, String text) {}
 
-  /** After a failure, a rule skips what {@code futile} matches, which keeps the time linear. */
+  /**
+   * A pattern for one kind of token.
+   *
+   * @param futile if the rule fails at a position, it is not tried again within the text that this
+   * pattern matches there. That keeps the time linear
+   */
   private record Rule(Kind kind, Pattern pattern, Optional<Pattern> futile) {
     Rule(Kind kind, String regex) {
       this(kind, Pattern.compile(regex, Pattern.DOTALL), Optional.empty());
@@ -84,7 +93,7 @@ final class Tokenizer {
   private static final String ATTRIBUTES =
       "(?:[\\w\\s=#/:.&?%~-]|\"(?:\\\\.|[^\"])*+\"|'(?:\\\\.|[^'])*+')*+>";
 
-  /** The first that matches decides. The first two only speed up the usual cases. */
+  /** The first rule that matches decides. The first two rules only speed up the usual cases. */
   private static final List<Rule> RULES =
       List.of(
           new Rule(Kind.WORD, "[a-zé]++(?=[\\s,])"),
@@ -122,8 +131,10 @@ final class Tokenizer {
   private final Environment environment;
   private final Consumer<Token> out;
   private final Map<Pattern, Matcher> matchers = new HashMap<>();
+  /** For each rule, the position before which it is not tried again. */
   private final int[] skippedUntil = new int[RULES.size()];
   private int at;
+  /** Whether the position is within a script or style element of HTML, where only tags count. */
   private boolean isInScript;
 
   private Tokenizer(String text, Environment environment, Consumer<Token> out) {
@@ -211,6 +222,9 @@ final class Tokenizer {
     return true;
   }
 
+  /**
+   * Passes a token on, unless it is too long for a lexeme. Words with digits get their own kind.
+   */
   private void emit(Kind kind, String token) {
     environment.checkCancelled();
     Kind withDigits =

@@ -172,6 +172,14 @@ final class AccessParser {
     }
   }
 
+  /**
+   * Reads a {@code GRANT} or {@code REVOKE} of roles or of privileges. Both begin with a list of
+   * words: these are roles if {@code TO} or {@code FROM} follows, and privileges if {@code ON}
+   * follows.
+   *
+   * @param isForDefaults whether it is part of {@code ALTER DEFAULT PRIVILEGES}, which names no
+   * objects
+   */
   private static AccessStatement.Body grant(Tokens in, boolean isForDefaults) {
     boolean isGrant = in.next().is("grant");
     boolean isOption =
@@ -199,6 +207,7 @@ final class AccessParser {
             : List.of();
     List<QualifiedName> names =
         (isNamed && functions.isEmpty()) ? in.list(Tokens::qualifiedName) : List.of();
+    // ALL ... IN SCHEMA exists only for the first kinds: tables, sequences and functions.
     in.require(!isAll || (kind.compareTo(Securable.FUNCTION) <= 0 && in.accept("in", "schema")));
     List<String> schemas = isAll ? in.list(Tokens::name) : List.of();
     in.expect(isGrant ? "to" : "from");
@@ -228,7 +237,7 @@ final class AccessParser {
     }
   }
 
-  /** Empty for all privileges on the whole object. */
+  /** Reads the privileges or roles after the verb. Empty for all privileges on the whole object. */
   private static List<Word> words(Tokens in) {
     if (!in.accept("all", "privileges") && !in.accept("all")) {
       return in.list(same -> new Word(in.label(), columns(in)));
@@ -248,6 +257,10 @@ final class AccessParser {
     return !isGrant && DefinitionParser.isCascade(in);
   }
 
+  /**
+   * Reads the kind of object after {@code ON}, and returns it in the singular. The default is a
+   * table.
+   */
   private static String kind(Tokens in, boolean isPlural) {
     String word = in.peek().key();
     if (isPlural) {
@@ -256,7 +269,7 @@ final class AccessParser {
           .findFirst()
           .orElseThrow(in::unexpected);
     }
-    // A table may be called "language".
+    // The word names a kind only if a name follows it, because a table may be called "language".
     boolean isKeyword = in.peek(1).isLabel() && !in.peek(1).is("to") && !in.peek(1).is("from");
     if (isKeyword && OTHER_KINDS.contains(word)) {
       throw in.notSupported("privileges on " + Ascii.toUpperCase(word));

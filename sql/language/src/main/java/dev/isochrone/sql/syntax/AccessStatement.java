@@ -31,7 +31,7 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
       boolean isGrant, List<RoleSpec> roles, List<RoleSpec> members, boolean isOption)
       implements OfRoles {}
 
-  /** A privilege on some columns, or without any on the whole object. */
+  /** A privilege on some columns, or on the whole object if there are no columns. */
   public record Granted(Privilege privilege, List<String> columns) {}
 
   /**
@@ -48,7 +48,13 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
       boolean isOption,
       boolean isCascade) {}
 
-  /** One of the lists has the objects. {@code word} is their kind as written, in the singular. */
+  /**
+   * {@code GRANT} or {@code REVOKE} of privileges. Exactly one of the three lists says which
+   * objects it means.
+   *
+   * @param word the objects' kind as it was written, in the singular
+   * @param inSchemas the schemas of {@code ALL ... IN SCHEMA}
+   */
   public record ChangeAcls(
       AclChange change,
       String word,

@@ -9,7 +9,10 @@ import java.util.Set;
 
 /** Parses {@code ALTER}. */
 final class AlterParser {
-  /** The first words of the actions that PostgreSQL has for a relation or column. */
+  /**
+   * The first words of the actions that PostgreSQL has for a relation or column. An unknown action
+   * with such a word fails as not supported, and any other as a syntax error.
+   */
   private static final Set<String> ACTIONS =
       Set.copyOf(
           Keywords.words(
@@ -104,6 +107,7 @@ final class AlterParser {
     return new Definition.Attribute(name, TypeParser.type(in).collated(TableParser.collation(in)));
   }
 
+  /** Reads an action of {@code ALTER DOMAIN} as the same action on a column named {@code value}. */
   private static Alteration domainAction(Tokens in) {
     if (in.accept("add")) {
       return TableParser.constraint(in);

@@ -31,7 +31,10 @@ public sealed interface Alteration {
 
   /** Advice for PostgreSQL's planner or files. It has no effect here. */
   record Tune(Optional<String> column, List<Option> options) implements Alteration {
-    /** The names of the clauses among the options. An empty value resets an option. */
+    /**
+     * The name of the option that stands for {@code SET STATISTICS}. The next two constants do the
+     * same for their clauses. An empty value resets an option.
+     */
     public static final String STATISTICS = "STATISTICS";
 
     public static final String STORAGE = "STORAGE";
@@ -71,8 +74,10 @@ public sealed interface Alteration {
   record RenameColumn(String column, String newName) implements Alteration {}
 
   /**
-   * {@code ENABLE} or {@code DISABLE TRIGGER}. Without a name it means all, and for {@code ALL} the
-   * foreign keys, too.
+   * {@code ENABLE} or {@code DISABLE TRIGGER}.
+   *
+   * @param name empty for {@code ALL} and {@code USER}, which mean all triggers
+   * @param withForeignKeys true for {@code ALL}, which includes the foreign keys
    */
   record SetTriggers(TriggerMode mode, Optional<String> name, boolean withForeignKeys)
       implements Alteration {}

@@ -9,8 +9,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Parses calls of functions. Those with a syntax of their own become the calls that PostgreSQL
- * makes of them, so that result columns have the same names.
+ * Parses calls of functions. A function with a syntax of its own becomes the plain call that
+ * PostgreSQL makes of it, so that result columns have the same names. For example, {@code
+ * TRIM(LEADING 'x' FROM a)} becomes {@code ltrim(a, 'x')}.
  */
 final class CallParser {
   private CallParser() {}
@@ -41,6 +42,7 @@ final class CallParser {
         throw in.notSupported(name + " with WITHIN GROUP");
       }
       in.require(orderBy.isEmpty() && !isDistinct && !isStar && in.is("(", "order"));
+      // The sort keys also become arguments, so they stand in the tree twice.
       int size = in.size();
       orderBy = in.inParentheses(QueryParser::orderBy);
       in.repeat(in.size() - size);

@@ -77,7 +77,12 @@ public sealed interface Control extends Statement {
   /** Without a name it is {@code SHOW ALL}. */
   record Show(Optional<String> name) implements Control {}
 
-  /** {@code text} is that of the whole {@code PREPARE} statement. */
+  /**
+   * {@code PREPARE}.
+   *
+   * @param text the whole {@code PREPARE} statement
+   * @param body the part of the text after {@code AS}
+   */
   record Prepare(
       String name, List<TypeName> parameterTypes, Statement statement, String text, String body)
       implements Control {}
@@ -101,7 +106,11 @@ public sealed interface Control extends Statement {
   record CopyIn(QualifiedName table, List<Write.Target> columns, CopyOptions options)
       implements Control {}
 
-  /** {@code COPY ... TO STDOUT}. For a table, the query selects its columns. */
+  /**
+   * {@code COPY ... TO STDOUT}. For a table, the query selects its columns.
+   *
+   * @param wholeTable the table, if the statement names one without listing columns
+   */
   record CopyOut(Query query, Optional<QualifiedName> wholeTable, CopyOptions options)
       implements Control {
     /** The query for these columns of the table. */

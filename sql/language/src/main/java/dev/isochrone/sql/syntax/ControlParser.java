@@ -58,7 +58,7 @@ final class ControlParser {
     return new Option(in.at(), in.label(), in.is(",") || in.is(")") ? "true" : in.value());
   }
 
-  /** A name, before which the keyword is optional. */
+  /** Reads a name that may have the keyword before it. The keyword alone is taken as the name. */
   private static String nameAfter(Tokens in, String keyword) {
     if (in.peek(1).isName()) {
       in.accept(keyword);
@@ -239,6 +239,7 @@ final class ControlParser {
   private static Control fetch(Tokens in, boolean isMove) {
     int at = in.at();
     long count = 1;
+    // A single last word is the cursor's name, even if it is a word such as NEXT.
     boolean isOnlyName = in.peek(1).is(";") || in.peek(1).kind() == Kind.END;
     if (!isOnlyName && !in.accept("next")) {
       in.accept("forward");
@@ -265,7 +266,10 @@ final class ControlParser {
     return new Control.Discard(Ascii.toUpperCase(in.label()));
   }
 
-  /** The options and columns are dropped, because both commands only renew the samples. */
+  /**
+   * Reads {@code VACUUM} or {@code ANALYZE}. The options and columns are dropped, because both
+   * commands only renew the planner's samples of the tables.
+   */
   private static Control maintain(Tokens in, String tag) {
     in.optionalList(ControlParser::option);
     while (VACUUM_OPTIONS.contains(in.peek().key())) {

@@ -7,6 +7,6 @@ public sealed interface DeclaredType {
   /** Also {@code table%ROWTYPE}. */
   record Named(TypeName name) implements DeclaredType {}
 
-  /** {@code column%TYPE} or {@code variable%TYPE}. */
+  /** The type of a column or variable: {@code column%TYPE} or {@code variable%TYPE}. */
   record Copied(List<String> parts) implements DeclaredType {}
 }

@@ -144,7 +144,7 @@ public sealed interface Definition extends Statement {
   record IndexKey(
       Expr expr, Optional<String> operatorClass, boolean isDescending, boolean areNullsFirst) {}
 
-  /** A B-tree index; the parser refuses all others. */
+  /** {@code CREATE INDEX}. The {@code method} is the word after {@code USING}, or {@code btree}. */
   record CreateIndex(
       Optional<String> name,
       boolean ifNotExists,
@@ -263,7 +263,7 @@ public sealed interface Definition extends Statement {
     DROP
   }
 
-  /** It copies another collation, or has options. */
+  /** {@code CREATE COLLATION}, which either copies the collation {@code from} or has options. */
   record CreateCollation(
       QualifiedName name, boolean ifNotExists, Optional<QualifiedName> from, List<Option> options)
       implements Definition {}

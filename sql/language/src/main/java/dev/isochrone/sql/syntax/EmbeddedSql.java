@@ -9,18 +9,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement in the body of a function. An expression becomes a {@code SELECT}. It equals only
- * itself, because its place decides which variables it sees.
+ * A statement of SQL in the body of a function. An expression of PL/pgSQL becomes a {@code SELECT}:
+ * the condition {@code x > 0} is kept as {@code SELECT x > 0}. An instance equals only itself, even
+ * if another has the same text, because its place in the function decides which variables it sees.
  */
 public final class EmbeddedSql implements Pl.Source {
-  /** Their arguments have a {@code FROM} without a table. */
+  /** The functions whose arguments can have a {@code FROM} that names no table. */
   private static final Set<String> WITH_FROM = Set.of("extract", "substring", "overlay", "trim");
 
   private final String text;
   private final boolean isComputed;
   private @Nullable Parsed parsed;
 
-  /** Fails on a syntax error. What we don't support fails only if it is run. */
+  /**
+   * Parses a statement, and throws on a syntax error. An unsupported feature fails only if the
+   * statement is run, when {@code parsed} parses the text again.
+   */
   EmbeddedSql(String text) {
     this.text = text;
     this.isComputed = false;
@@ -39,14 +43,14 @@ public final class EmbeddedSql implements Pl.Source {
     this.parsed = parsed;
   }
 
-  /** The statements of an {@code EXECUTE}. */
+  /** Parses the text that an {@code EXECUTE} has computed at run time. */
   public static List<EmbeddedSql> ofComputed(String text) {
     return Parser.split(new Tokens(text)).stream()
         .map(each -> new EmbeddedSql(each, /* isComputed= */ true))
         .toList();
   }
 
-  /** Whether it runs only once. */
+  /** Whether an {@code EXECUTE} has computed the text, so that this instance runs only once. */
   public boolean isComputed() {
     return isComputed;
   }
@@ -56,8 +60,13 @@ public final class EmbeddedSql implements Pl.Source {
   }
 
   /**
-   * False only for a {@code SELECT} whose {@code FROM} clauses have nothing but calls and
-   * subqueries.
+   * Tells from the tokens alone whether the statement may use tables. False only for a {@code
+   * SELECT} whose {@code FROM} clauses have nothing but calls and subqueries.
+   *
+   * <p>For each open parenthesis, {@code clauses} holds the word before it, or {@code from} once a
+   * {@code FROM} clause has begun there. An item of such a clause follows {@code FROM}, {@code
+   * JOIN} or a comma. It is "derived" if it is a call or a subquery, and otherwise counts as a
+   * table.
    */
   boolean mayUseTables() {
     List<Token> tokens = Lexer.split(text);

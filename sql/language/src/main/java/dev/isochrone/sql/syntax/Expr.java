@@ -101,7 +101,8 @@ public sealed interface Expr {
     }
 
     /**
-     * The aggregates with {@code WITHIN GROUP}. Its key is their order, and their last argument.
+     * The aggregates with {@code WITHIN GROUP}. The key of that clause is both in the call's {@code
+     * orderBy} and at the end of its arguments.
      */
     public static final ImmutableSet<String> ORDERED_SETS =
         ImmutableSet.of("mode", "percentile_cont", "percentile_disc");

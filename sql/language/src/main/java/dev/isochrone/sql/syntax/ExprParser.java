@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses operators by precedence climbing. */
+/**
+ * Parses operators by precedence climbing: {@code above} reads an operand, and then takes operators
+ * as long as they bind more strongly than a given level.
+ */
 final class ExprParser {
   /** The levels of table 4.2 in PostgreSQL's manual, from the weakest to the strongest. */
   private enum Level {
@@ -45,7 +48,7 @@ final class ExprParser {
     return above(in, Level.NONE, /* isRestricted= */ true);
   }
 
-  /** An expression whose operators are stronger than the floor. */
+  /** Reads an expression whose operators all bind more strongly than the level {@code floor}. */
   private static Expr above(Tokens in, Level floor, boolean isRestricted) {
     int outer = in.descend();
     int sizeBefore = in.size();
@@ -73,7 +76,10 @@ final class ExprParser {
     return left;
   }
 
-  /** The level of the next token as an operator after an operand. */
+  /**
+   * Returns the level of the next token as an operator after an operand, or {@code NONE} if it is
+   * none.
+   */
   private static Level level(Tokens in, boolean isRestricted) {
     Token token = in.peek();
     return switch (token.key()) {
@@ -116,6 +122,7 @@ final class ExprParser {
     in.require(level == Level.SUM || level == Level.OTHER);
     String symbol = symbol(in);
     Expr operand = above(in, level == Level.SUM ? Level.SIGN : level, isRestricted);
+    // A minus before a number becomes part of the literal.
     if (symbol.equals("-")
         && operand instanceof Expr.Literal number
         && (number.kind() == Expr.Literal.Kind.INTEGER
@@ -166,7 +173,10 @@ final class ExprParser {
     return new Expr.Operator(at, symbol, List.of(left, right));
   }
 
-  /** The levels from {@code IS} to {@code LIKE} don't associate: a = b = c is an error. */
+  /**
+   * Reads the right operand of an operator. The levels from {@code IS} to {@code LIKE} don't
+   * associate, so it throws if another operator of the same level follows, as in a = b = c.
+   */
   private static Expr rightOperand(Tokens in, Level level, boolean isRestricted) {
     Expr right = above(in, level, isRestricted);
     in.require(level.compareTo(Level.LIKE) > 0 || level(in, isRestricted) != level);
@@ -234,6 +244,12 @@ final class ExprParser {
         : new Expr.In(at, left, list);
   }
 
+  /**
+   * Turns {@code BETWEEN} into two comparisons, or into four with {@code SYMMETRIC}. That repeats
+   * operands in the tree, which {@code Tokens.repeat} limits.
+   *
+   * @param leftSize the size of the left operand, in tokens
+   */
   private static Expr between(Tokens in, int at, Expr left, int leftSize) {
     int sizeBefore = in.size();
     boolean isSymmetric = !in.accept("asymmetric") && in.accept("symmetric");

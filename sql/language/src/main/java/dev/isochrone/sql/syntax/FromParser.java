@@ -12,7 +12,10 @@ final class FromParser {
   private static final Set<String> JOINS =
       Set.of("join", "inner", "left", "right", "full", "cross", "natural");
 
-  /** Marks a subquery whose alias may still come after further closing parentheses. */
+  /**
+   * Marks a subquery whose alias may still come after further closing parentheses, as in {@code
+   * ((SELECT 1)) AS t}.
+   */
   private static final From.Alias NO_ALIAS = new From.Alias(0, "", List.of());
 
   private FromParser() {}
@@ -146,6 +149,8 @@ final class FromParser {
   private static From functions(Tokens in, List<From.Call> calls) {
     boolean hasOrdinality = in.accept("with", "ordinality");
     int name = in.is("as") ? 1 : 0;
+    // Column definitions look like AS (a int) or f (a int). Unlike a list of column aliases, they
+    // have a type after the first name.
     if (!in.is("as", "(")
         && !(in.peek(name).isName() && in.peek(name + 1).is("(") && in.peek(name + 3).isLabel())) {
       return new From.Function(calls, hasOrdinality, alias(in));
@@ -183,6 +188,7 @@ final class FromParser {
       return new From.Derived(QueryParser.query(in), false, NO_ALIAS);
     }
     int at = in.at();
+    // A further parenthesis begins either a query, as in ((SELECT 1) UNION ...), or a join.
     From first = primary(in);
     Optional<Query> query = withoutAlias(first);
     if (query.isPresent() && !JOINS.contains(in.peek().key())) {

@@ -15,11 +15,18 @@ import java.util.Set;
 final class FunctionParser {
   private static final Set<String> KINDS = Set.of("function", "procedure", "routine");
 
-  /** The second words of types such as {@code double precision}, and other words after a type. */
+  /**
+   * Words that can follow a type's first word, as in {@code double precision}. They show that the
+   * first word is not the parameter's name.
+   */
   private static final Set<String> AFTER_TYPE = Set.of("precision", "default", "array");
 
   private FunctionParser() {}
 
+  /**
+   * Whether the next statement is about a function or procedure. It looks at the word after the
+   * verb, which can be {@code CREATE OR REPLACE} or {@code COMMENT ON}.
+   */
   static boolean isNext(Tokens in) {
     return !in.is("truncate")
         && !in.is("refresh")

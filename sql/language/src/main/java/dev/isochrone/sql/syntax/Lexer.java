@@ -191,7 +191,10 @@ final class Lexer {
     throw error("unterminated quoted " + what);
   }
 
-  /** Two strings are one if only white space with a line break is between them. */
+  /**
+   * Moves to the opening quote of the next string, if that continues this string, and tells whether
+   * it did. Two strings are one if only white space with a line break is between them.
+   */
   private boolean skipToContinuation() {
     boolean hasBreak = false;
     int index = next;

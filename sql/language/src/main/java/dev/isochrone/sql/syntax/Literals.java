@@ -10,9 +10,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The text of one query or write, divided into its literals and its shape. Texts with equal shapes
- * differ only in comments, in white space, and in the values of literals that have the same types.
- * The literals have numbers from 0, in the order of the text.
+ * The text of one query or write, divided into its literals and its <b>shape</b>: the tokens with a
+ * placeholder for each literal. Statements with the same shape can share a plan, such as {@code
+ * SELECT * FROM t WHERE id = 7} and the same with 8. Texts with equal shapes differ only in
+ * comments, in white space, and in the values of literals that have the same types.
+ *
+ * <p>The literals have numbers from 0, in the order of the text.
  */
 public final class Literals {
   private static final Set<String> VERBS =
@@ -65,7 +68,10 @@ public final class Literals {
     return Optional.of(new Literals(text, shape.toString(), literals));
   }
 
-  /** A text that is its own shape. */
+  /**
+   * Takes a text whole, without literals, so that only the same text has the same shape. The
+   * leading semicolon keeps that shape apart from all that {@code of} makes.
+   */
   public static Literals none(String text) {
     return new Literals(text, ";" + text, List.of());
   }
@@ -75,6 +81,7 @@ public final class Literals {
       return literal.kind() == Kind.STRING ? Form.STRING : Form.NUMERIC;
     }
     Long value = Longs.tryParse(literal.text());
+    // 2147483648 is a bigint, but an integer after a minus sign.
     if (value == null || value == -(long) Integer.MIN_VALUE) {
       return Form.OTHER;
     }
@@ -93,7 +100,7 @@ public final class Literals {
     return literals.size();
   }
 
-  /** Without quotes, escapes and a sign. */
+  /** The text of a literal, without quotes, escapes and a sign. */
   public String value(int number) {
     return literals.get(number).text();
   }
@@ -102,7 +109,10 @@ public final class Literals {
     return formOf(literals.get(number));
   }
 
-  /** The numbers of the literals that mean the same as parameters; see {@link PlainValues}. */
+  /**
+   * Finds the literals that a parameter can replace without changing the statement's meaning, and
+   * returns their numbers. See {@link PlainValues}.
+   */
   public SortedSet<Integer> findReplaceable() {
     SortedSet<Integer> numbers = new TreeSet<>();
     int number = 0;

@@ -27,7 +27,10 @@ public enum LockMode {
     return conflicts.charAt(other.number - 1) == '#';
   }
 
-  /** Ordinary statements take the other modes, which don't conflict with each other. */
+  /**
+   * Whether the mode is stronger than {@code ROW_EXCLUSIVE}. Ordinary statements take the three
+   * weak modes, which don't conflict with each other.
+   */
   public boolean isStrong() {
     return number > ROW_EXCLUSIVE.number;
   }

@@ -13,7 +13,13 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * A name in the text of an expression or query. It is found by its neighbours, without a schema.
+ * A name that the text of an expression or query refers to. Definitions store such texts, so their
+ * mentions tell what they depend on, and what a rename must change. For example, {@code
+ * nextval('ids')::code} mentions the function {@code nextval}, the relation {@code ids} and the
+ * type {@code code}.
+ *
+ * <p>The search does not parse the text or look up any object. It tells the kind of a name from the
+ * tokens next to it.
  *
  * @param end the index after its last character
  */
@@ -23,7 +29,10 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       Pattern.compile(
           "(next|curr|set)val|view_(age|moment)|pg_(indexes|(total_)?relation|table)_size");
 
-  /** These can be names, but before a string they belong to the grammar. */
+  /**
+   * Words that can be names, but that belong to the grammar before a string, as in {@code AT TIME
+   * ZONE 'UTC'}. Any other name before a string is a type.
+   */
   private static final Set<String> NO_TYPES = Set.of("zone", "escape", "between", "by");
 
   /** Stands for the word before a column definition list. */
@@ -49,7 +58,10 @@ public record Mention(Kind kind, QualifiedName name, int end) {
     return new Search(text, Lexer.split(text)).all();
   }
 
-  /** The text with another spelling for each mention for which the function has one. */
+  /**
+   * Returns the text with mentions replaced. {@code spelling} gives a mention's new text, or
+   * nothing to keep it.
+   */
   public static String replace(String text, Function<Mention, Optional<String>> spelling) {
     StringBuilder out = new StringBuilder(text);
     for (Mention mention : Lists.reverse(in(text))) {
@@ -72,6 +84,8 @@ public record Mention(Kind kind, QualifiedName name, int end) {
         } else if (get(i).isLabel()
             && !get(i - 1).is(".")
             && !(get(i + 1).is(".") && get(i + 2).kind() == Token.Kind.OPERATOR)) {
+          // A name begins here. The condition leaves out the later parts of a dotted name, and a
+          // qualifier before a star or an operator.
           name(i, Objects.requireNonNullElse(calls.peek(), "")).ifPresent(found::add);
         }
       }
@@ -86,6 +100,10 @@ public record Mention(Kind kind, QualifiedName name, int end) {
           && get(open + 2).isLabel();
     }
 
+    /**
+     * Whether the string at this index is cast to the type, as in {@code 't'::regclass}, {@code
+     * CAST('t' AS regclass)} or {@code regclass 't'}.
+     */
     private boolean isCastTo(int string, String type) {
       boolean isCast = get(string + 1).is("::") || get(string + 1).is("as");
       return get(string - 1).is(type)
@@ -113,6 +131,12 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       }
     }
 
+    /**
+     * Classifies the dotted name that begins at a token. It is a type after {@code ::} or a cast's
+     * {@code AS}, after the name in a column definition, or before a string.
+     *
+     * @param call the word before the innermost open parenthesis
+     */
     private Optional<Mention> name(int first, String call) {
       int last = first;
       while (get(last + 1).is(".")) {
@@ -137,7 +161,9 @@ public record Mention(Kind kind, QualifiedName name, int end) {
       } else if (after.is("(") && (last > first || get(first).isTypeOrFunctionName())) {
         return Optional.of(new Mention(Kind.FUNCTION, name, get(last).end()));
       }
-      // A printed keyword is in upper case, unless it continues a type, as in "time zone".
+      // In a printed expression, keywords are in upper case, so a word that is printed like a name
+      // is a column. The exceptions are words that continue a type, as in "time zone", and the
+      // field of extract.
       boolean isColumn =
           isPrintedName(get(first))
               && !after.is("(")

@@ -28,8 +28,10 @@ final class OperandParser {
   }
 
   /**
-   * The content of parentheses; a query comes back as a scalar subquery. Only the token after
-   * {@code ((SELECT 1)} tells which of the two it is, so a subquery can still grow into a query.
+   * Reads the content of parentheses, which is an expression or a query. A query comes back as a
+   * scalar subquery. After {@code ((SELECT 1)}, only the next token tells which it is: {@code +}
+   * continues an expression, and {@code UNION} a query. So a subquery that was already read can
+   * still become the first term of a larger query.
    */
   static Expr expressionOrQuery(Tokens in) {
     int at = in.at();

@@ -33,7 +33,10 @@ public final class Parser {
     return split(new Tokens(text)).stream().map(Parsed::statement).toList();
   }
 
-  /** The same, with all that a session needs to know of each. */
+  /**
+   * Like {@code parse}, but with each statement's text, shape and {@code AS OF} time. It refuses
+   * names of other databases.
+   */
   public static List<Parsed> split(String text, String database) {
     return split(new Tokens(text, database::equals));
   }
@@ -77,7 +80,7 @@ public final class Parser {
     return name(text, any -> true);
   }
 
-  /** The same, but it refuses other databases. */
+  /** Reads a name as {@code regclass} does, but refuses a database that fails the test. */
   public static QualifiedName name(String text, Predicate<String> isDatabase) {
     return whole(
         new Tokens(text, isDatabase), in -> in.qualifiedName(in.at(), in.dotted(in.label())));

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** What makes a table partitioned, or a partition. */
 public sealed interface PartitionClause {
-  /** A constant's position is its stored number. */
+  /** How rows are assigned to partitions. Definitions store a constant's position in this list. */
   enum Strategy {
     RANGE,
     LIST,

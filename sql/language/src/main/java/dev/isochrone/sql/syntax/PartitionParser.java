@@ -39,7 +39,10 @@ final class PartitionParser {
     return Optional.of(new PartitionClause.By(at, strategy, column));
   }
 
-  /** What follows {@code PARTITION OF}. The new table is like its parent. */
+  /**
+   * Reads what follows {@code PARTITION OF}. The new table gets its columns as if by {@code LIKE
+   * parent}.
+   */
   static Definition createOf(
       Tokens in, QualifiedName name, boolean ifNotExists, List<Option> implied) {
     QualifiedName parent = in.qualifiedName();

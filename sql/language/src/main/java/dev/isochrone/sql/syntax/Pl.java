@@ -9,7 +9,7 @@ public sealed interface Pl {
   /** A statement with the number of its line. */
   record Line(int number, Pl statement) {}
 
-  /** The origin of rows. */
+  /** Where a statement or loop gets its rows: a query, an {@code EXECUTE} or a declared cursor. */
   sealed interface Source permits EmbeddedSql, Dynamic, Bound {}
 
   /** {@code EXECUTE text USING arguments}. */
@@ -44,7 +44,10 @@ public sealed interface Pl {
 
   record Assign(Target target, EmbeddedSql value) implements Pl {}
 
-  /** Also {@code CASE}, {@code ASSERT} and the {@code WHEN} of an exit. */
+  /**
+   * {@code IF}. The parser also turns {@code CASE}, {@code ASSERT} and the {@code WHEN} of an exit
+   * into this.
+   */
   record If(List<Branch> branches, List<Line> otherwise) implements Pl {}
 
   record Branch(EmbeddedSql condition, List<Line> body) {}
@@ -53,8 +56,10 @@ public sealed interface Pl {
 
   sealed interface Iteration {}
 
+  /** {@code WHILE}, or without a condition a plain {@code LOOP}. */
   record While(Optional<EmbeddedSql> condition) implements Iteration {}
 
+  /** {@code FOR variable IN from .. to BY step}. */
   record Count(
       String variable, boolean isReverse, EmbeddedSql from, EmbeddedSql to, EmbeddedSql step)
       implements Iteration {}

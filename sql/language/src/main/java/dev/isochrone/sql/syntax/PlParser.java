@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Parses PL/pgSQL. As in PostgreSQL, embedded SQL reaches up to a word such as {@code LOOP} outside
- * parentheses, and is parsed by itself.
+ * Parses PL/pgSQL. As in PostgreSQL, it first only finds where embedded SQL ends: at a word such as
+ * {@code LOOP} outside parentheses. {@link EmbeddedSql} then parses that text separately.
  */
 final class PlParser {
   private static final Set<String> ENDS =
@@ -43,9 +43,13 @@ final class PlParser {
   private final List<EmbeddedSql> statements = new ArrayList<>();
   private final Set<String> cursors = new HashSet<>();
 
-  /** The exits that the enclosing blocks and loops allow. */
+  /**
+   * The {@code EXIT} and {@code CONTINUE} statements that are valid here, given the enclosing
+   * blocks and loops.
+   */
   private final List<Pl.Exit> exits = new ArrayList<>();
 
+  /** Whether the source has an {@code EXECUTE}. */
   private boolean isDynamic;
   private int line = 1;
   private int linesCountedTo;
@@ -102,6 +106,10 @@ final class PlParser {
     return new Pl.Block(label, declarations, body, handlers);
   }
 
+  /**
+   * Ends a block or loop: forgets its exits, and skips its label if that is repeated after {@code
+   * END}.
+   */
   private void endScope(String label, int outerExits) {
     exits.subList(outerExits, exits.size()).clear();
     if (in.peek().isLabel() && in.peek().text().equals(label)) {
@@ -248,6 +256,10 @@ final class PlParser {
     return new Pl.Branch(condition, lines());
   }
 
+  /**
+   * Turns {@code CASE} into a block with an {@code IF}. An operand is computed once into a hidden
+   * variable, and each {@code WHEN} tests that variable with {@code IN}.
+   */
   private Pl cases() {
     in.expect("case");
     List<Pl.Line> operand =
@@ -283,6 +295,7 @@ final class PlParser {
             Map.of("errcode", constant(state.code()), "message", message)));
   }
 
+  /** Turns {@code ASSERT} into an {@code IF} whose {@code ELSE} raises the error. */
   private Pl assertion() {
     in.expect("assert");
     return new Pl.If(
@@ -367,7 +380,7 @@ final class PlParser {
     List<EmbeddedSql> arguments = new ArrayList<>();
     Map<String, EmbeddedSql> options = new LinkedHashMap<>();
     if (in.is(Kind.STRING)) {
-      // No text has the character 0.
+      // Split the message at each %. No text has the character 0, so that can stand in for %%.
       message =
           Splitter.on('%')
               .splitToStream(in.string().replace("%%", "\0"))
@@ -416,6 +429,7 @@ final class PlParser {
     boolean hasInto = in.accept("into");
     boolean isStrict = hasInto && in.accept("strict");
     List<Pl.Target> into = hasInto ? targets() : List.of();
+    // USING may come before INTO or after it.
     return new Pl.Run(
         dynamic.arguments().isEmpty() ? new Pl.Dynamic(dynamic.text(), using(";")) : dynamic,
         into,
@@ -461,7 +475,9 @@ final class PlParser {
     return new Pl.Fetch(cursor, isMove ? List.of() : targets());
   }
 
-  /** {@code INTO} may stand anywhere in the statement. */
+  /**
+   * Reads a statement of SQL, and cuts out its {@code INTO} clause, which may stand anywhere in it.
+   */
   private Pl plainSql() {
     String text = textUntil("into");
     if (!in.accept("into")) {

@@ -6,12 +6,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Options within a comment, which PostgreSQL skips, so that one dump restores into both databases.
- * They count after a constraint, before the query of a materialized view, and at the end of a
- * sequence's description.
+ * Isochrone's placement options, written within a comment of SQL that begins with the word {@code
+ * isochrone}, followed by options such as {@code home = 'eu-west'}. PostgreSQL skips the comment,
+ * so one dump restores into both databases. Such a comment counts after a constraint, before the
+ * query of a materialized view, and at the end of a sequence's description.
  */
 public final class PlacementComment {
-  /** The name of a check that only carries the comment of a table without a primary key. */
+  /**
+   * The name of a dummy check in a dump. A table without a primary key gets it only so that the
+   * comment has a constraint to follow.
+   */
   public static final String CARRIER = "isochrone_placement";
 
   /** The hidden column that has the home of each row. */
@@ -32,7 +36,10 @@ public final class PlacementComment {
             .collect(Collectors.joining(", ", " " + START, " " + END));
   }
 
-  /** The name of a column must neither end the comment nor nest another. */
+  /**
+   * Quotes a value. Stars are escaped, so that a value such as a column's name can neither end the
+   * comment nor begin a nested one.
+   */
   private static String quote(String value) {
     String escaped = value.replace("\\", "\\\\").replace("*", "\\x2A");
     return (escaped.equals(value) ? "'" : "E'") + escaped.replace("'", "''") + "'";

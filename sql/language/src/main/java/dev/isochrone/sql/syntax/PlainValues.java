@@ -7,9 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the literals that are plain values: a statement stores them, or compares with them. Others
- * can be more than values. {@code ORDER BY 1} names a column, and the key in {@code data ->> 'key'}
- * chooses an index.
+ * Finds the literals that are <b>plain values</b>: a statement only stores them, or compares with
+ * them. A parameter can replace such a literal, so that statements with different values share a
+ * plan. Other literals can be more than values: {@code ORDER BY 1} names a column, and the key in
+ * {@code data ->> 'key'} chooses an index.
+ *
+ * <p>The parser reports each condition and each column's value to this class while it reads a text.
  *
  * <pre>
  *   place                   plain values
@@ -24,8 +27,9 @@ final class PlainValues {
   private final Multiset<Integer> found = TreeMultiset.create();
 
   /**
-   * The positions of the plain values in a text, ascending. It leaves out those that the tree has
-   * twice, as the left side of {@code BETWEEN}, because each use can give a string another type.
+   * Returns the positions of the plain values in a text, ascending. It leaves out the literals that
+   * the tree has twice, such as the left side of {@code BETWEEN}, because each use can give a
+   * string another type.
    */
   static List<Integer> in(String text) {
     PlainValues values = new PlainValues();
@@ -71,7 +75,11 @@ final class PlainValues {
             .isPresent();
   }
 
-  /** Empty for other kinds of expressions, and for {@code date '2026-01-01'}. */
+  /**
+   * Returns the operands of an operator, a cast with {@code ::}, {@code lower} or {@code upper}.
+   * Empty for all other expressions. That includes a cast that begins before its operand, such as
+   * {@code date '2026-01-01'}.
+   */
   private static Optional<List<Expr>> operandsOf(Expr expr) {
     return switch (expr) {
       case Expr.Operator operator -> Optional.of(operator.operands());

@@ -31,7 +31,10 @@ public record Query(
 
   /** A clause such as {@code FOR UPDATE}. Without tables, it locks the rows of all. */
   public record Locking(RowLockMode mode, LockWait onLocked, List<QualifiedName> tables) {
-    /** The stronger mode; NOWAIT before SKIP LOCKED, and that before waiting. */
+    /**
+     * Combines two clauses. The stronger mode wins. NOWAIT wins over SKIP LOCKED, and SKIP LOCKED
+     * over waiting.
+     */
     public Locking and(Locking other) {
       boolean isOwn = onLocked == LockWait.NOWAIT || other.onLocked == LockWait.WAIT;
       return new Locking(mode.and(other.mode), isOwn ? onLocked : other.onLocked, tables);

@@ -8,7 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Collects changes to the text of a valid query. All indexes refer to the original text. */
+/**
+ * Edits the text of a valid query. It collects changes, and {@code toString} applies them from the
+ * last to the first, so all indexes refer to the original text.
+ */
 public final class QueryText {
   private record Change(int at, int end, String text) {}
 
@@ -33,7 +36,7 @@ public final class QueryText {
     changes.add(new Change(at, tokens.get(last).end(), other));
   }
 
-  /** Gives an alias to the items of select lists that have none, and pass a test. */
+  /** Adds an alias to each item of a select list that has no alias and passes the test. */
   public void label(Predicate<Expr> test, String alias) {
     Tokens in = new Tokens(text);
     in.reportBareItems((item, end) -> {

@@ -36,6 +36,7 @@ final class TableParser {
     if (in.accept("partition", "of")) {
       return PartitionParser.createOf(in, name, ifNotExists, implied);
     }
+    // Without a list in parentheses, or with a list of bare names, it is CREATE TABLE AS.
     if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
       return createAs(in, name, ifNotExists, implied).table();
     }
@@ -91,7 +92,10 @@ final class TableParser {
     return List.of(new Option(in.at(), "unlogged", String.valueOf(isUnlogged)));
   }
 
-  /** A dump declares the hidden column for PostgreSQL. Here the locality adds it. */
+  /**
+   * Removes what a dump declares only for PostgreSQL: the check that carries the placement comment,
+   * and the hidden column of homes. Here the table's locality adds that column.
+   */
   private static void removeCarriers(
       List<Definition.Column> columns, List<Constraint> constraints, List<Option> placement) {
     constraints.removeIf(each ->
@@ -123,6 +127,10 @@ final class TableParser {
     return createAs(in, in.qualifiedName(), ifNotExists, List.of());
   }
 
+  /**
+   * Reads what {@code CREATE TABLE AS} and {@code CREATE MATERIALIZED VIEW} share. For a table, the
+   * caller takes only the {@code table} of the result.
+   */
   private static Definition.CreateMaterializedView createAs(
       Tokens in, QualifiedName name, boolean ifNotExists, List<Option> implied) {
     List<String> columns = in.optionalList(Tokens::name);
@@ -159,7 +167,7 @@ final class TableParser {
     return column(in, in.at(), in.name(), constraints);
   }
 
-  /** The same after the column's name. */
+  /** Reads the rest of a column after its name, and adds its constraints to the list. */
   static Definition.Column column(Tokens in, int at, String name, List<Constraint> constraints) {
     TypeName type = TypeParser.type(in);
     ColumnClauses clauses = new ColumnClauses(name);
@@ -282,6 +290,12 @@ final class TableParser {
     return new Alteration.AddConstraint(constraint, !in.accept("not", "valid"));
   }
 
+  /**
+   * Reads a constraint after its name.
+   *
+   * @param column present if the constraint stands in that column's definition, and so lists no
+   * columns
+   */
   private static Constraint constraint(Tokens in, Optional<String> name, Optional<String> column) {
     int at = in.at();
     Constraint constraint;
@@ -335,7 +349,7 @@ final class TableParser {
     return key;
   }
 
-  /** Those of a constraint's index affect only PostgreSQL's files. */
+  /** Skips the options of a constraint's index, which affect only PostgreSQL's files. */
   private static void skipIndexOptions(Tokens in) {
     in.refuse("INCLUDE", "include");
     if (in.accept("with")) {
@@ -382,6 +396,7 @@ final class TableParser {
     List<String> parentColumns = in.optionalList(Tokens::name);
     in.refuse("MATCH PARTIAL", "match", "partial");
     boolean isMatchFull = !in.accept("match", "simple") && in.accept("match", "full");
+    // The two actions may come in either order, so ON UPDATE is tried again below.
     Optional<Constraint.Action> onUpdate = action(in, "update");
     Optional<Constraint.Action> onDelete = action(in, "delete");
     return new Constraint.ForeignKey(

@@ -15,8 +15,12 @@ import java.util.function.Predicate;
 
 /**
  * The tokens of a text and the parser's place among them. The place only moves forward, so parsing
- * takes linear time. This class also measures the tree that is being built, for later passes
- * recurse over it.
+ * takes linear time. A <b>key</b> is a keyword in lower case or a sign. {@code is} tests for a key,
+ * {@code accept} skips it if it comes next, and {@code expect} throws if it does not.
+ *
+ * <p>This class also measures the depth and size of the tree that is being built, and refuses a
+ * tree that is too complex, because later passes recurse over it. The parsers are static, so it
+ * holds their other shared state too, such as listeners and the statement's {@code AS OF} time.
  */
 final class Tokens {
   private static final int QUOTED_CHARACTERS_MAX = 200;
@@ -28,13 +32,13 @@ final class Tokens {
   private final Predicate<String> isDatabase;
   private int next;
 
-  /** The level of the node that is being parsed. */
+  /** The level in the tree of the node that is being parsed. */
   private int depth;
 
-  /** The level of the lowest node below it. */
+  /** The level of the deepest node below the node that is being parsed. */
   private int deepest;
 
-  /** How many tokens stand in the tree once more than in the text. */
+  /** How many extra copies of tokens the tree has, as of the left side of {@code BETWEEN}. */
   private int repeats;
 
   /** The string of the statement's {@code AS OF SYSTEM TIME}. */
@@ -48,7 +52,10 @@ final class Tokens {
 
   private Optional<PlainValues> values = Optional.empty();
 
-  /** For a text that may name any database, because it may have been copied from a template. */
+  /**
+   * Reads a text that may qualify names with any database, because the text may have been copied
+   * from a template.
+   */
   Tokens(String text) {
     this(text, any -> true);
   }
@@ -292,7 +299,10 @@ final class Tokens {
     return next;
   }
 
-  /** The {@link Parsed#shape} of the tokens from a position on. A long one loses its end. */
+  /**
+   * Returns the {@link Parsed#shape} of the tokens from a position up to the current one. A long
+   * shape is cut off.
+   */
   String shapeFrom(int first) {
     List<Token> own = tokens.subList(first, next);
     long parameters =
@@ -341,7 +351,9 @@ final class Tokens {
     onInto.get().accept(table);
   }
 
-  /** Call it at the end of each statement. */
+  /**
+   * Returns the {@code AS OF} time of the statement, and forgets it. Call it after each statement.
+   */
   Optional<Token> takeAsOf() {
     Optional<Token> taken = asOf;
     asOf = Optional.empty();
@@ -356,7 +368,10 @@ final class Tokens {
     return outer;
   }
 
-  /** Notes that all of the current node has become the child of a new one, as in a + b + c. */
+  /**
+   * Notes that everything read of the current node has moved one level down, below a new node. In a
+   * + b + c, that happens to a + b at the second plus.
+   */
   void deepen() {
     if (++deepest > Parser.DEPTH_MAX) {
       throw tooComplex();
@@ -373,7 +388,10 @@ final class Tokens {
     return next + repeats;
   }
 
-  /** Notes that a subtree appears twice. Nesting would otherwise double a tree again and again. */
+  /**
+   * Notes that a subtree of this many tokens appears twice, and throws if there are too many such
+   * copies. Nesting could otherwise double a tree again and again.
+   */
   void repeat(int size) {
     repeats += size;
     if (repeats > REPEATS_FREE + 2 * next) {

@@ -52,6 +52,7 @@ final class TriggerParser {
   }
 
   static Alteration action(Tokens in) {
+    // ENABLE ALWAYS and ENABLE REPLICA need the name of one trigger, and don't take ALL or USER.
     boolean isForOne = in.accept("enable") && (in.is("always") || in.is("replica"));
     TriggerMode mode =
         isForOne

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses what concerns only PostgreSQL's files or its planner. Empty if the text is something else.
+ * Parses the clauses that only tune PostgreSQL's files or its planner, such as {@code SET STORAGE}.
+ * Each method returns empty if something else comes next.
  */
 final class TuningParser {
   private static final Set<String> OF_COLUMN = Set.of("n_distinct", "n_distinct_inherited");

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Parses the names of types, and constants that begin with one. */
 final class TypeParser {
-  /** The fields of an interval, and their bits in its first modifier. */
+  /** The fields of an interval. {@code FIELD_BITS} has their bits in the type's first modifier. */
   private static final List<String> FIELDS =
       List.of("year", "month", "day", "hour", "minute", "second");
 
@@ -101,6 +101,12 @@ final class TypeParser {
     return new TypeName(QualifiedName.of(at, name), modifiers, false);
   }
 
+  /**
+   * Reads a type without its array brackets.
+   *
+   * @param isConstant whether a string follows, as in {@code char 'abc'}. A bare {@code char} or
+   * {@code bit} then has no length, instead of the length 1
+   */
   private static TypeName element(Tokens in, boolean isConstant) {
     int at = in.at();
     if (in.accept("double", "precision")) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 final class WriteParser {
   private WriteParser() {}
 
-  /** Both may begin with {@code WITH}. */
+  /** Reads a query or a write. One method reads both, because both may begin with {@code WITH}. */
   static Statement queryOrWrite(Tokens in) {
     Query.With with = QueryParser.with(in);
     return switch (in.peek().key()) {
@@ -24,6 +24,7 @@ final class WriteParser {
   private static Write insert(Tokens in, Query.With with) {
     in.expect("insert", "into");
     From.Named table = new From.Named(in.qualifiedName(), in.after("as", WriteParser::alias));
+    // A parenthesis begins either the list of columns or the query.
     boolean hasColumns = in.is("(") && !in.peek(1).is("(") && !QueryParser.isQuery(in, 1);
     List<Write.Target> columns = hasColumns ? in.listInParentheses(WriteParser::target) : List.of();
     in.refuse("OVERRIDING USER VALUE", "overriding", "user");

@@ -72,6 +72,7 @@ record ArrayCodec(Type element, boolean isVector) implements Codec<SqlArray> {
       throw severalDimensions();
     }
     int oid = in.getInt();
+    // Only a built-in type's OID must match. Any other OID is accepted.
     if (oid != element.oid() && Types.withOid(oid).isPresent()) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "binary data has array element type %s instead of expected %s (%s)",

@@ -64,6 +64,7 @@ final class ArrayParser {
 
   private @Nullable String unquoted() {
     StringBuilder element = new StringBuilder();
+    // The length without trailing white space. An escaped space does not count as white space.
     int end = 0;
     boolean hasEscape = false;
     while (at < text.length() && "\"{},".indexOf(text.charAt(at)) < 0) {

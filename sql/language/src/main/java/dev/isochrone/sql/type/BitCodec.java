@@ -30,7 +30,7 @@ final class BitCodec implements PrintedCodec {
     return bits.toString();
   }
 
-  /** The last bits of a number, which repeats its sign as often as needed. */
+  /** Returns the lowest {@code length} bits of a number. Beyond 64 bits, the sign is repeated. */
   static String of(long number, int length) {
     String bits = Strings.padStart(Long.toBinaryString(number), length, number < 0 ? '1' : '0');
     return bits.substring(bits.length() - length);
@@ -44,7 +44,7 @@ final class BitCodec implements PrintedCodec {
     return type.is(Types.INT4) ? number.intValue() : number.longValue();
   }
 
-  /** Only an explicit cast cuts or pads. */
+  /** Makes a value fit the type's length. Only an explicit cast cuts or pads; any other throws. */
   static String fit(String bits, Type type, boolean isExplicit) {
     int length = type.is(Types.BIT) ? type.modifier() : Math.min(type.modifier(), bits.length());
     if (!isExplicit && length != bits.length()) {

@@ -11,6 +11,7 @@ public interface Cast {
   /** Throws if the target type is a domain that refuses NULL. */
   default void checkNull(Environment environment) {}
 
+  /** Whether this is {@code RELABEL}, so that a plan may treat the result as the operand itself. */
   default boolean isRelabel() {
     return equals(RELABEL);
   }

@@ -25,6 +25,7 @@ public final class Casts {
     Type to = target.base();
     if (from.equals(to)) {
       return Optional.of(Cast.RELABEL);
+    // The target is a true array. The vectors have elements too, but also array types of their own.
     } else if (to.element().isPresent() && to.arrayOid() == 0) {
       return toArray(from, to, use);
     } else if (from.isRow() && to.is(Types.RECORD)) {
@@ -39,7 +40,8 @@ public final class Casts {
   }
 
   /**
-   * A cast that keeps the value. Plans look through relabels, so it is none if equality changes.
+   * Returns a cast that keeps the value. Plans ignore {@code RELABEL}, so the cast is a separate
+   * object if the types have different equality, as {@code citext} and {@code text} do.
    */
   public static Cast relabel(Type from, Type to) {
     return from.equatesLike(to) ? Cast.RELABEL : (value, environment) -> value;
@@ -50,7 +52,10 @@ public final class Casts {
     return find(type.withoutModifier(), type, Use.ASSIGNMENT).orElseThrow();
   }
 
-  /** Any record may fit a composite type, because its literals have no types yet. */
+  /**
+   * Whether a cast needs no syntax. Any record passes for a composite type, because the literals
+   * among its fields have no types yet.
+   */
   public static boolean isImplicit(Type from, Type to) {
     return (from.is(Types.RECORD) && to.isComposite()) || find(from, to, Use.IMPLICIT).isPresent();
   }
@@ -83,7 +88,10 @@ public final class Casts {
         : common.withoutModifier().withCollation(Collation.common(types));
   }
 
-  /** Rows of two composite types meet as records. */
+  /**
+   * The common type of two row types. Two composite types give an anonymous record, and a composite
+   * type wins over a record.
+   */
   private static Type commonRow(Type left, Type right) {
     if (left.isComposite() && right.isComposite()) {
       return Types.record(left.fields());
@@ -108,6 +116,7 @@ public final class Casts {
       return listed.filter(entry -> entry.use().compareTo(use) <= 0).map(CastTable.Entry::cast);
     } else if ((to.category() == 'S' && use != Use.IMPLICIT)
         || (from.category() == 'S' && use == Use.EXPLICIT)) {
+      // Without a listed cast, a value converts to or from a string (category S) through its text.
       Type plain = to.withoutModifier();
       return Optional.of(
           (value, environment) -> plain.parse(from.format(value, environment), environment));

@@ -19,6 +19,7 @@ interface Codec<T> {
 
   int compare(T left, T right);
 
+  /** Returns a key for hash tables. Two keys are equal exactly if their values compare as equal. */
   default Object hashKey(T value) {
     return value;
   }
@@ -35,7 +36,9 @@ interface Codec<T> {
 
   /** A codec that makes the keys of its values for indexes. */
   interface Keyed<T> extends Codec<T> {
-    /** Bytes that are equal and sort as {@link #compare} says. */
+    /**
+     * Returns bytes that are equal, and that sort, exactly as {@link #compare} says of the values.
+     */
     Bytes sortKey(T value);
   }
 }

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The rules by which text sorts and changes its letter case. Definitions and fragments contain the
- * whole value, so no reader needs a catalog.
+ * The rules by which text sorts and changes its letter case. Stored definitions, and the fragments
+ * of plans that run at partitions, contain the whole value, so no reader needs a catalog.
  *
  * @param isIcu whether its provider is ICU. The locales of libc also sort by ICU, but change cases
- *     letter by letter
+ * letter by letter
  * @param isDeterministic whether only identical texts are equal
  */
 public record Collation(
@@ -34,13 +34,19 @@ public record Collation(
   public static final String CATALOG = "pg_catalog";
   public static final String DEFAULT_NAME = "default";
 
-  /** Code points, and cases only in ASCII. A type without a collation computes like this one. */
+  /**
+   * Sorts by code points, and knows letter cases only in ASCII. A type without a collation computes
+   * like this one.
+   */
   public static final Collation C = builtIn("C", "C", /* isIcu= */ false);
 
-  /** Code points, and Unicode's cases. */
+  /** Sorts by code points, and knows Unicode's letter cases. */
   public static final Collation UNICODE = builtIn("C.utf8", "C.UTF-8", /* isIcu= */ false);
 
-  /** How an expression got its collation. A later constant overrides the earlier ones. */
+  /**
+   * How an expression got its collation. If operands differ, the one whose derivation comes later
+   * in this list wins.
+   */
   public enum Derivation {
     DEFAULT,
     IMPLICIT,
@@ -92,7 +98,8 @@ public record Collation(
       throw SqlState.COLLATION_MISMATCH.error(
           "collation mismatch between explicit collations \"%s\" and \"%s\"", name, other.name);
     }
-    // Without exact equality, each comparison and hash comes here, and fails.
+    // The operands conflict, which is an error only if the result is compared. The result is marked
+    // as nondeterministic, so that each comparison and hash asks this collation, and fails.
     return new Collation(schema, name, "", true, false, Derivation.CONFLICT);
   }
 
@@ -104,7 +111,7 @@ public record Collation(
     }
   }
 
-  /** Whether only ASCII has letters. */
+  /** Whether only the letters of ASCII count as letters and have cases. */
   public boolean isAscii() {
     return !isIcu && (locale.equals("C") || locale.equals("POSIX"));
   }
@@ -138,7 +145,11 @@ public record Collation(
     return (order == 0 && isDeterministic) ? Utf8.compare(left, right) : order;
   }
 
-  /** ICU's key, which ends with its only zero, and then the text to break ties. */
+  /**
+   * Returns the key for an index: ICU's sort key, unless the collation is bytewise, and then the
+   * text to break ties, if the collation is deterministic. ICU's key ends with its only zero byte,
+   * so the text after it can't disturb the order.
+   */
   Bytes sortKey(String text) {
     checkDetermined();
     ByteWriter out = new ByteWriter();
@@ -185,7 +196,8 @@ public record Collation(
     return isAscii() || (isBytewise() && CharMatcher.ascii().matchesAllOf(text));
   }
 
-  // The JDK's cases change with its version, and nodes must agree on the entries of indexes.
+  // These methods use ICU, because the JDK's cases change with its version, and nodes must agree on
+  // the entries of indexes.
   private int lower(int c) {
     return (c == 'I' && isTurkic()) ? 'ı' : UCharacter.toLowerCase(c);
   }

@@ -63,8 +63,12 @@ final class DateTimeParser {
   private final Environment environment;
   private final Map<Field, Long> fields = new EnumMap<>(Field.class);
   private @Nullable ZoneId zone;
+  /**
+   * The value of {@code infinity}, {@code -infinity} or {@code epoch}, if the text has such a word.
+   */
   private @Nullable Instant special;
   private boolean hasMonthName;
+  /** Whether the year had at most two digits, and so still needs its century. */
   private boolean hasShortYear;
 
   DateTimeParser(String text, String type, Environment environment) {
@@ -123,6 +127,10 @@ final class DateTimeParser {
     }
   }
 
+  /**
+   * Reads a time with colons. Two numbers are hours and minutes, but minutes and seconds if a
+   * fraction follows.
+   */
   private void readClock(Matcher token) {
     long first = number(token.group("hour"));
     long second = number(token.group("minute"));
@@ -163,6 +171,12 @@ final class DateTimeParser {
     }
   }
 
+  /**
+   * Decides which field a number is, from its length and the fields that are known so far. The
+   * cases are, in order: the day of the year after a year, as in 1999.008; the month after a year
+   * or day; a first number that is no year, which {@code DateStyle} makes a day or month; the year;
+   * a long year that corrects an earlier guess; and otherwise the day.
+   */
   private void readDatePart(String digits) {
     long value = number(digits);
     Styles.Order order = environment.styles().order();
@@ -219,6 +233,7 @@ final class DateTimeParser {
     int weekday = numberOf(word, DayOfWeek.values());
     if (month > 0) {
       if (!hasMonthName && has(Field.MONTH) && !has(Field.DAY)) {
+        // The number before the month's name was taken as the month, but is the day.
         set(Field.DAY, get(Field.MONTH));
         fields.remove(Field.MONTH);
       }
@@ -234,7 +249,7 @@ final class DateTimeParser {
     }
   }
 
-  /** Counts from 1 to the name that the word is or abbreviates. Gives 0 if there is none. */
+  /** Returns the position, from 1, of the name that the word spells or abbreviates, or 0. */
   private static int numberOf(String word, Enum<?>[] names) {
     for (int i = 0; i < names.length; i++) {
       String name = Ascii.toLowerCase(names[i].name());

@@ -93,6 +93,7 @@ EUC_KR=EUC-KR
       return;
     }
     Type plain = type.element().orElse(type);
+    // The letters are the categories without text: booleans, dates and times, numbers, intervals.
     if ("BDNT".indexOf(plain.category()) < 0 && !plain.is(Types.BYTEA) && !plain.is(Types.UUID)) {
       throw SqlException.notSupported(
           "the binary format of %s in encoding %s".formatted(type, name));

@@ -17,7 +17,10 @@ public interface Environment {
 
   Instant now();
 
-  /** The time since 1970 in 4,096 steps a millisecond. In a node, each call gets a later step. */
+  /**
+   * Returns the time since 1970 in steps of 1/4,096 of a millisecond, for ordered UUIDs. A node's
+   * implementation gives each call a later step than the call before.
+   */
   default long nextTimeStep() {
     return now().toEpochMilli() << 12;
   }

@@ -80,8 +80,9 @@ enum FloatCodec implements Codec<Number> {
   }
 
   /**
-   * Finds the shortest decimal that is strictly nearer to a positive number than to its neighbors.
-   * Java's text is not always that, but it is if it has few digits and a moderate size.
+   * Finds the shortest decimal that is strictly nearer to a positive number than to the neighboring
+   * floating-point numbers. Java's own text is not always that decimal, but it is if it has few
+   * digits and a moderate size. Otherwise the method tries more and more digits.
    */
   private BigDecimal shortest(double number) {
     float single = (float) number;

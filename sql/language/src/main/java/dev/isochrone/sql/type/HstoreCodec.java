@@ -101,7 +101,7 @@ final class HstoreCodec implements Codec.Keyed<Hstore> {
       this.text = text;
     }
 
-    /** Skips white space. */
+    /** Skips white space, and returns whether more follows. */
     boolean hasMore() {
       while (position < text.length() && Input.SPACE.matches(text.charAt(position))) {
         position++;

@@ -67,6 +67,9 @@ public record Inet(int width, BigInteger address, int prefix) implements TextVal
         && other.withPrefix(prefix).network().equals(network());
   }
 
+  /**
+   * The address in 4 or 16 bytes. An extra bit above it keeps leading zeros, and is then cut off.
+   */
   Bytes bytes() {
     byte[] marked = address.setBit(width).toByteArray();
     return Bytes.wrap(Arrays.copyOfRange(marked, 1, marked.length));

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The types {@code inet} and {@code cidr}, whose values have no bits beyond the prefix. */
+/**
+ * The types {@code inet} and {@code cidr}. A {@code cidr} value has no bits set beyond its prefix.
+ */
 enum InetCodec implements Codec.Keyed<Inet> {
   INET,
   CIDR;
@@ -63,7 +65,11 @@ enum InetCodec implements Codec.Keyed<Inet> {
     }
   }
 
-  /** Missing bytes are zero. A short network without a prefix has that of its address class. */
+  /**
+   * Reads an IPv4 address, which may lack its last bytes; those are zero. An {@code inet} must have
+   * all whole bytes of its prefix. A short {@code cidr} without a prefix gets that of its address
+   * class, or of its written bytes if these are more: {@code 10} is {@code 10.0.0.0/8}.
+   */
   private Inet readV4(String dotted, Optional<Integer> given) {
     byte[] bytes = new byte[Integer.BYTES];
     int count = 0;
@@ -79,7 +85,10 @@ enum InetCodec implements Codec.Keyed<Inet> {
         Inet.V4, new BigInteger(1, bytes), given.orElse(Byte.SIZE * Math.max(count, classBytes)));
   }
 
-  /** The JDK turns a mapped address into one of IPv4. */
+  /**
+   * Reads an IPv6 address. The JDK turns one such as {@code ::ffff:1.2.3.4} into IPv4, so this
+   * method turns it back.
+   */
   private static BigInteger readV6(String text) {
     byte[] bytes = InetAddresses.forString(text).getAddress();
     BigInteger address = new BigInteger(1, bytes);

@@ -31,6 +31,7 @@ final class IntervalParser {
       Pattern.compile(
           "P(?=.)(?:#Y)?(?:#M)?(?:#W)?(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?"
               .replace("#", "(-?[\\d.]+)"));
+  /** The form {@code P0001-02-03T04:05:06}. The empty group stands for the weeks. */
   private static final Pattern ISO_ALTERNATIVE =
       Pattern.compile("P(\\d+)-(\\d+)-()(\\d+)(?:T(\\d+):(\\d+):([\\d.]+))?");
   private static final List<IntervalUnit> ISO_UNITS =
@@ -45,6 +46,7 @@ final class IntervalParser {
 
   private final String text;
   private final IntervalFields fields;
+  /** The units that were read. Each may occur only once. */
   private final Set<IntervalUnit> seen = EnumSet.noneOf(IntervalUnit.class);
   private int years;
   private int months;
@@ -80,7 +82,10 @@ final class IntervalParser {
     }
   }
 
-  /** Reads from the right, because a unit follows its number. */
+  /**
+   * Reads all forms but ISO's. It goes from the right, because a unit follows its number. A number
+   * without a unit has the type's last field, or counts days if hours or a time follow it.
+   */
   private void readWords() {
     List<String> tokens = tokens();
     IntervalUnit unit = fields.last;
@@ -122,6 +127,11 @@ final class IntervalParser {
     return tokens;
   }
 
+  /**
+   * Adds a time with colons. Two numbers are hours and minutes, but minutes and seconds if a
+   * fraction follows or the type is {@code MINUTE TO SECOND}. A time uses up all units from hours
+   * down.
+   */
   private void addClock(Matcher clock) {
     int sign = clock.group(1).equals("-") ? -1 : 1;
     String seconds = clock.group(4);
@@ -152,6 +162,10 @@ final class IntervalParser {
     }
   }
 
+  /**
+   * Adds a number of a unit. The fraction of a year rounds to whole months. That of a month, week
+   * or day spills into days and the time.
+   */
   private void add(long count, double fraction, IntervalUnit unit) {
     require(unit != IntervalUnit.QUARTER && seen.add(unit));
     Interval length = unit.length();

@@ -25,7 +25,10 @@ public final class JsonParser {
   private static final int INTEGER_DIGITS_MAX = 131_072;
   private static final int SCALE_MAX = 16_383;
 
-  /** A value takes two characters of text, but thirty times as much memory. */
+  /**
+   * Limits the values in one document. A value can take only two characters of text, but thirty
+   * times as much memory.
+   */
   private static final int VALUES_MAX = 1 << 20;
 
   /** A member of an object, or with an empty key an element of an array, as it was written. */

@@ -17,7 +17,10 @@ public record JsonPath(boolean isStrict, Node root, String text) implements Text
   /** The level of {@code .**{last}}. */
   public static final int LAST_LEVEL = Integer.MAX_VALUE;
 
-  /** The operators come first, from the weakest to the strongest. */
+  /**
+   * The kinds of nodes. The operators come first, from the weakest to the strongest; the printer
+   * relies on this order.
+   */
   public enum Kind {
     OR,
     AND,
@@ -58,7 +61,14 @@ public record JsonPath(boolean isStrict, Node root, String text) implements Text
     }
   }
 
-  /** A part of a path. Its text is a name or an operator. */
+  /**
+   * A part of a path. {@code $.a ? (@ > 1)} is a {@code PATH} whose operands are a {@code ROOT}, a
+   * {@code KEY} and a {@code FILTER}.
+   *
+   * @param text a name or an operator
+   * @param value the value of a literal or the pattern of {@code like_regex}; otherwise JSON's null
+   * @param depth how deep an evaluation of this node recurses
+   */
   public record Node(Kind kind, String text, Json value, List<Node> operands, int depth) {
     public Node {
       if (depth > DEPTH_MAX) {

@@ -28,7 +28,10 @@ final class JsonPathParser {
   private final JsonPathScanner in;
   private int depth;
 
-  /** Those of all numbers so far. A short number such as {@code 1e99999} is costly to expand. */
+  /**
+   * The digits of all numbers so far. They are limited, because a short number such as {@code
+   * 1e99999} is costly to expand.
+   */
   private int digits;
 
   private int openFilters;
@@ -60,11 +63,13 @@ final class JsonPathParser {
     return node;
   }
 
+  /** Returns the node, or throws a syntax error unless it is a predicate. */
   private Node predicate(Node node) {
     in.require(node.kind().isPredicate());
     return node;
   }
 
+  /** Returns the node, or throws a syntax error if it is a predicate. */
   private Node value(Node node) {
     in.require(!node.kind().isPredicate());
     return node;

@@ -49,6 +49,7 @@ final class JsonPathPrinter {
           out.append(".**").append(levels(node.first().level(), node.last().level()));
       case PATH -> {
         Node head = node.first();
+        // An operator needs parentheses before its accessors, and so does a number.
         print(head, head.kind().compareTo(Kind.ROOT) < 0 || head.value() instanceof Json.Decimal);
         list("", node.operands().subList(1, node.operands().size()), "", "");
       }

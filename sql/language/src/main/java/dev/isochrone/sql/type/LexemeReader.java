@@ -70,7 +70,7 @@ final class LexemeReader {
     return index;
   }
 
-  /** Cuts a number that no position or distance can have. */
+  /** Reads a number. One that is too large for any position or distance is capped at 32,767. */
   int number() {
     int value = -1;
     for (int digit; (digit = acceptAny("0123456789")) >= 0; ) {

@@ -13,7 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An {@code lquery} value: a pattern for the paths of {@link Ltrees}. */
+/**
+ * An {@code lquery} value: a pattern for the paths of {@link Ltrees}. Its <b>levels</b> stand
+ * between dots, and each matches some consecutive labels of a path. A level is a star, or has
+ * <b>variants</b> with bars between them. {@code top.*{1,2}.a|b} matches {@code top.x.a} and {@code
+ * top.x.y.b}.
+ */
 public final class Lquery implements TextValue {
   private static final String TYPE = "lquery";
   private static final int LENGTH_MAX = 100_000;
@@ -37,7 +42,12 @@ public final class Lquery implements TextValue {
     }
   }
 
-  /** It takes from {@code least} to {@code most} labels; any labels if it has no variants. */
+  /**
+   * One level of a pattern. It matches from {@code least} to {@code most} labels.
+   *
+   * @param variants empty for a star, which matches any label
+   * @param hasCount whether the count was written, and so is printed
+   */
   private record Level(
       boolean isNegated, List<Variant> variants, int least, int most, boolean hasCount) {
     boolean matches(String label) {
@@ -116,7 +126,10 @@ public final class Lquery implements TextValue {
             .collect(Collectors.joining()));
   }
 
-  /** Tests each level against each label at most once. */
+  /**
+   * Whether the whole path matches. Level by level, it computes all positions in the path at which
+   * the pattern so far can end. So it tests each level against each label at most once.
+   */
   public boolean matches(String path, Environment environment) {
     List<String> labels = Ltrees.labels(path);
     BitSet ends = new BitSet();
@@ -127,7 +140,11 @@ public final class Lquery implements TextValue {
     return ends.get(labels.size());
   }
 
-  /** The positions at which a level can end, if it begins at one of {@code starts}. */
+  /**
+   * Returns the positions at which a level can end, if it begins at one of {@code starts}. For each
+   * end, it suffices to test the latest start that leaves {@code least} labels: all labels from
+   * there must match, and there must be at most {@code most} of them.
+   */
   private static BitSet advance(
       BitSet starts, Level level, List<String> labels, Environment environment) {
     BitSet ends = new BitSet();

@@ -10,7 +10,13 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.List;
 
-/** Encodes, prints and enforces type modifiers. Clients decode them, so they are PostgreSQL's. */
+/**
+ * Encodes, prints and enforces type modifiers, such as the 10 of {@code varchar(10)}. A modifier is
+ * packed into one {@code int} exactly as in PostgreSQL, because clients decode it.
+ *
+ * <p>The letters are PostgreSQL's type categories: {@code S} for strings, {@code V} for bit
+ * strings, and {@code D} for dates and times.
+ */
 final class Modifiers {
   /** What PostgreSQL adds to the modifiers of strings and numerics. */
   private static final int OFFSET = 4;

@@ -30,7 +30,10 @@ public final class Numerics {
     return value.precision() - value.scale();
   }
 
-  /** Drops the zeros at the end of the fraction. The JDK's method takes quadratic time. */
+  /**
+   * Drops the zeros at the end of the fraction, by a binary search for the least scale. The JDK's
+   * {@code stripTrailingZeros} takes quadratic time.
+   */
   public static BigDecimal trim(BigDecimal value) {
     BigDecimal trimmed = value;
     for (int step = Integer.highestOneBit(value.scale()); step > 0; step /= 2) {
@@ -75,7 +78,12 @@ public final class Numerics {
     return SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error("%s out of range", type);
   }
 
-  /** Returns a floating-point result, unless it became infinite or zero without a reason. */
+  /**
+   * Returns a floating-point result, or throws if it has overflowed or underflowed.
+   *
+   * @param mayBeInfinite whether an infinite result is correct, as for an infinite operand
+   * @param mayBeZero whether a result of zero is correct
+   */
   public static double checkFloat(double result, boolean mayBeInfinite, boolean mayBeZero) {
     if ((Double.isInfinite(result) && !mayBeInfinite) || (result == 0 && !mayBeZero)) {
       throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(

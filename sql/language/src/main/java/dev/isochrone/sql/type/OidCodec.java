@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Unsigned numbers of 32 bits. The types other than {@code oid} show the object's name. */
+/**
+ * The type {@code oid}, and types such as {@code regclass}: unsigned numbers of 32 bits. The {@code
+ * reg} types read and print the name of the object with that OID.
+ */
 record OidCodec(int typeOid) implements Codec<Long> {
   static final long MAX = 0xFFFF_FFFFL;
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");

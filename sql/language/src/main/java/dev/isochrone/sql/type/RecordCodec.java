@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Rows. As in PostgreSQL, only those of a type with a name have an input. */
+/**
+ * The row types. As in PostgreSQL, only a named composite type can be read from text or bytes. An
+ * anonymous record can only be written.
+ */
 record RecordCodec(Optional<String> name, List<Type.Field> fields)
     implements Codec<List<@Nullable Object>> {
   private static final CharMatcher SPECIAL =
@@ -23,6 +26,7 @@ record RecordCodec(Optional<String> name, List<Type.Field> fields)
   public List<@Nullable Object> parse(String text, Environment environment) {
     requireName();
     List<@Nullable Object> texts = split(text);
+    // The text () splits into one null, but also is the row of a type without fields.
     if (fields.isEmpty() && texts.equals(Collections.singletonList(null))) {
       return List.of();
     } else if (texts.size() != fields.size()) {
@@ -119,6 +123,7 @@ record RecordCodec(Optional<String> name, List<Type.Field> fields)
     List<@Nullable Object> values = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int oid = in.getInt();
+      // Only a built-in type's OID must match. Any other OID is accepted.
       if (oid != type(i).oid() && Types.withOid(oid).isPresent()) {
         throw SqlState.DATATYPE_MISMATCH.error(
             "binary data has type %s instead of expected %s in record column %s",

@@ -51,6 +51,7 @@ public final class Times {
   }
 
   public static long toMicros(LocalTime time) {
+    // The extra nanosecond turns LocalTime.MAX into 24:00, and changes no other time.
     return (time.toNanoOfDay() + 1) / 1000;
   }
 
@@ -102,7 +103,10 @@ public final class Times {
     return LocalDateTime.ofInstant(instant, zone);
   }
 
-  /** The moment at which a zone's clocks show a time. Of two, it is the later one. */
+  /**
+   * Returns the moment at which a zone's clocks show a time. If they show it twice, because they
+   * are set back, it is the later moment.
+   */
   public static Instant toInstant(LocalDateTime timestamp, ZoneId zone) {
     if (!isFinite(timestamp)) {
       return timestamp.getYear() < 0 ? Instant.MIN : Instant.MAX;

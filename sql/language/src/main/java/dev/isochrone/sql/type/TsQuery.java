@@ -34,10 +34,12 @@ public sealed interface TsQuery extends TextValue {
       LexemeReader.checkLength(word);
     }
 
+    /** Whether a document's lexeme is this word, or for a prefix begins with it. */
     public boolean names(String other) {
       return isPrefix ? other.startsWith(word) : other.equals(word);
     }
 
+    /** Whether the weight of a {@link TsVector} occurrence is allowed. */
     public boolean accepts(int occurrence) {
       return weights == 0 || (weights & (1 << TsVector.weight(occurrence))) != 0;
     }
@@ -62,7 +64,7 @@ public sealed interface TsQuery extends TextValue {
     return isEmpty() ? this : new Not(this, checkSize(size() + 1));
   }
 
-  /** Leaves an empty side out. */
+  /** Combines two queries with an operator. If one is empty, the result is the other. */
   default TsQuery join(Operator operator, int distance, TsQuery right) {
     if (distance < 0 || distance > TsVector.POSITION_MAX + 1) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(

@@ -13,7 +13,7 @@ final class TsQueryCodec implements Codec<TsQuery> {
   private static final int OPERATOR = 2;
   private static final int NOT = 1;
 
-  /** Their codes follow that of {@link #NOT}. */
+  /** The binary operators, in the order of their codes, which follow that of {@link #NOT}. */
   private static final List<Operator> OPERATORS =
       List.of(Operator.AND, Operator.OR, Operator.PHRASE);
 

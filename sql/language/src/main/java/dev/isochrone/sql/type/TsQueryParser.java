@@ -8,7 +8,11 @@ import java.util.function.Function;
 public final class TsQueryParser {
   private static final String DELIMITERS = "!&|()<:";
 
-  /** A query, and the distances that dropped stop words add to a phrase on either side of it. */
+  /**
+   * A query, and the distances that dropped stop words add to a phrase on either side of it. If
+   * {@code the} is a stop word, {@code cat <-> the} is {@code cat} with an {@code after} of 1, so
+   * {@code cat <-> the <-> dog} becomes {@code cat <2> dog}.
+   */
   private record Padded(int before, TsQuery query, int after) {
     Padded join(Operator operator, int distance, Padded right) {
       boolean isPhrase = operator == Operator.PHRASE;
@@ -20,6 +24,7 @@ public final class TsQueryParser {
       } else if (query.isEmpty() != right.query.isEmpty()) {
         return query.isEmpty() ? right : this;
       }
+      // Two dropped sides with the same padding keep it. Otherwise AND and OR have no padding.
       return (both.isEmpty() && before == right.before) ? this : new Padded(0, both, 0);
     }
   }
@@ -32,7 +37,10 @@ public final class TsQueryParser {
     this.normalize = normalize;
   }
 
-  /** Replaces each operand by the result of a function, which is empty for a stop word. */
+  /**
+   * Parses a query, and replaces each operand by the result of {@code normalize}, which is empty
+   * for a stop word.
+   */
   public static TsQuery parse(String text, Function<Lexeme, TsQuery> normalize) {
     TsQueryParser parser = new TsQueryParser(text, normalize);
     TsQuery query = parser.in.hasMore() ? parser.chain(Operator.OR, 0).query : new TsQuery.Empty();
@@ -40,6 +48,7 @@ public final class TsQueryParser {
     return query;
   }
 
+  /** Reads operands that are joined by the operator {@code weakest} or by stronger ones. */
   private Padded chain(Operator weakest, int depth) {
     Padded left = operand(depth);
     while (in.hasMore()) {
@@ -72,6 +81,7 @@ public final class TsQueryParser {
     }
     in.require(in.acceptAny(DELIMITERS) < 0);
     String word = in.lexeme(DELIMITERS);
+    // Bit 0 stands for the star of a prefix, and the next four bits for the weights.
     int marks = 0;
     if (in.accept(':')) {
       for (int mark; (mark = in.acceptAny("*" + TsVector.WEIGHTS)) >= 0; ) {

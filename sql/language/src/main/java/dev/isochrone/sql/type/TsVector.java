@@ -52,7 +52,7 @@ public record TsVector(ImmutableSortedMap<String, ImmutableIntArray> lexemes) im
                 lexemes, old -> ImmutableIntArray.copyOf(change.apply(old.stream())))));
   }
 
-  /** The positions of the other vector follow the last one of this. */
+  /** Joins two vectors. The positions of the other vector are shifted behind this one's last. */
   public TsVector concat(TsVector other) {
     int last =
         position(lexemes.values().stream().flatMapToInt(ImmutableIntArray::stream).max().orElse(0));

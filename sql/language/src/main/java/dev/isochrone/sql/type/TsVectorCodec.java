@@ -17,6 +17,10 @@ import java.util.Map;
 final class TsVectorCodec implements Codec<TsVector> {
   private static final int POSITION_BITS = 14;
 
+  /**
+   * Orders lexemes as PostgreSQL does when it compares vectors: those with positions first, then by
+   * their words, then more positions first, then by descending occurrences.
+   */
   private static final Comparator<Map.Entry<String, ImmutableIntArray>> LEXEMES =
       Comparator.comparing((Map.Entry<String, ImmutableIntArray> each) -> each.getValue().isEmpty())
           .thenComparing(Map.Entry::getKey, TsVector.ORDER)
@@ -99,6 +103,7 @@ final class TsVectorCodec implements Codec<TsVector> {
         .result();
   }
 
+  /** The bytes that PostgreSQL needs to store a vector, by which it orders vectors first. */
   private static int sizeInPostgres(TsVector vector) {
     int bytes = 0;
     for (var each : vector.lexemes().entrySet()) {

@@ -15,8 +15,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type with its modifier, such as {@code numeric(12,2)}. {@link Types} names the Java class of
- * its values. No method takes SQL's NULL.
+ * A type with its modifier, such as {@code numeric(12,2)}. It reads, prints and compares its values
+ * through its {@link Codec}. {@link Types} names the Java class of those values. No method takes
+ * SQL's NULL.
+ *
+ * <p>There are three degrees of sameness. {@code is} compares only the OIDs. {@code isLike} also
+ * compares the types of fields. {@code equals} also compares modifiers, collations, domains and the
+ * names of fields.
  */
 public final class Type {
   /** A field of a record, or a column. */
@@ -133,7 +138,7 @@ public final class Type {
     } else if (element != null && arrayOid() == 0) {
       return element.displayName() + "[]";
     }
-    // A bare "character" would be read as character(1).
+    // A bare "character" or "bit" would be read with the length 1, so the internal name is used.
     return (is(Types.BPCHAR) || is(Types.BIT)) && modifier < 0
         ? Names.quote(name())
         : Modifiers.display(this, entry.sqlName());
@@ -149,7 +154,10 @@ public final class Type {
     return entry.length();
   }
 
-  /** PostgreSQL's {@code typcategory}. */
+  /**
+   * PostgreSQL's {@code typcategory}, such as {@code S} for strings, {@code E} for enums, {@code C}
+   * for composite types, {@code A} for arrays and {@code P} for pseudo-types.
+   */
   public char category() {
     return entry.category();
   }
@@ -197,12 +205,12 @@ public final class Type {
     return own instanceof CollatedCodec collated ? collated.collation() : Optional.empty();
   }
 
-  /** The collation by which it computes. */
+  /** The collation that its values compare by: the type's own, or else {@code C}. */
   public Collation rules() {
     return collation().orElse(Collation.C);
   }
 
-  /** A type that is not collatable stays as it is. */
+  /** Returns the type with another collation. A type that is not collatable stays as it is. */
   public Type withCollation(Optional<Collation> other) {
     if (!isCollatable() || collation().equals(other)) {
       return this;
@@ -219,7 +227,10 @@ public final class Type {
     return withCollation(Optional.empty());
   }
 
-  /** The type of a column that is computed from such values. Its collation is not explicit. */
+  /**
+   * The type of a column that is computed from such values. The default collation is dropped, and
+   * an explicit one becomes implicit.
+   */
   public Type asColumn() {
     return withCollation(
         collation()
@@ -230,7 +241,10 @@ public final class Type {
                     : own));
   }
 
-  /** The type as which its values sort in a database with this default. */
+  /**
+   * Returns the type by which its values sort in a database with this default collation. Text
+   * without its own collation gets the default, also in the fields of a record.
+   */
   public Type sortedBy(Collation byDefault) {
     if (byDefault.isBytewise() || is(Types.NAME) || collation().isPresent()) {
       return this;
@@ -252,7 +266,7 @@ public final class Type {
     return is(Types.CITEXT) || !rules().isDeterministic();
   }
 
-  /** Whether both types ignore the same differences of letters. */
+  /** Whether two texts are equal in this type exactly if they are equal in the other. */
   public boolean equatesLike(Type other) {
     return is(Types.CITEXT) == other.is(Types.CITEXT)
         && ((rules().isDeterministic() && other.rules().isDeterministic()) || sortsLike(other));
@@ -309,7 +323,10 @@ public final class Type {
     return codec.fromStoredText(text);
   }
 
-  /** Whether {@link #sortKey} makes its keys. Such a key does not give the value back. */
+  /**
+   * Whether {@link #sortKey} makes its keys for indexes. The value can't be read back from such a
+   * key.
+   */
   public boolean hasSortKey() {
     return category() == 'S' ? hasLooseEquality() : codec instanceof Codec.Keyed;
   }

@@ -133,7 +133,10 @@ public final class Types {
           pseudo(5077, "anycompatible"),
           pseudo(5078, "anycompatiblearray"));
 
-  /** How the types that are neither strings nor {@linkplain #register registered} are stored. */
+  /**
+   * How the types that are neither strings nor {@linkplain #register registered} are stored, by
+   * OID.
+   */
   static final Map<Integer, ValueType> STORED =
       Map.ofEntries(
           Map.entry(BOOL.oid(), ValueType.BOOL),
@@ -275,7 +278,7 @@ public final class Types {
         entry, new RecordCodec(Optional.empty(), List.copyOf(fields)), -1, null, fields);
   }
 
-  /** The OID of its array is the next one. */
+  /** Makes a composite type. Its array type has the next OID. */
   public static Type composite(int oid, String name, List<Type.Field> fields) {
     Type.Entry entry = new Type.Entry(oid, oid + 1, name, Names.quote(name), -1, 'C');
     return new Type(
@@ -288,9 +291,9 @@ public final class Types {
   }
 
   /**
-   * Adds a built-in type, with its array. Its values are {@link TextValue}s or have a class of the
-   * table above. They can then be stored, spilled and sent, and indexed if the codec is {@link
-   * Codec.Keyed}.
+   * Adds a built-in type, with its array. Its values are {@link TextValue}s or have a class from
+   * the table in this class's comment. They can then be stored, spilled and sent, and indexed if
+   * the codec is {@link Codec.Keyed}.
    */
   static Type register(
       int oid,

@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Translates what a session produces into messages, and reads the data of a COPY. */
+/**
+ * Translates what a session produces into messages, and reads the data of a COPY. The letters are
+ * the protocol's message types, such as {@code T} for RowDescription, {@code D} for DataRow and
+ * {@code d} for CopyData.
+ */
 record Answers(MessageReader in, MessageWriter out) implements Client {
   void describeParameters(List<Type> types) {
     out.begin('t').int16(types.size());
@@ -61,6 +65,7 @@ record Answers(MessageReader in, MessageWriter out) implements Client {
   @Override
   public void notice(SqlException notice, boolean isWarning) {
     if (RowProgress.ROUTINE.equals(notice.fields().get(SqlException.Field.ROUTINE))) {
+      // A report of progress is sent while the statement still runs, not with the buffered answer.
       out.noticeAtOnce(notice);
     } else {
       out.report('N', isWarning ? "WARNING" : "NOTICE", notice, "");
@@ -76,7 +81,7 @@ record Answers(MessageReader in, MessageWriter out) implements Client {
   @Override
   public Optional<byte[]> readCopyData() {
     Message message = in.next();
-    // Clients send these before they know that their statement is a COPY.
+    // Skip Flush and Sync. Clients send these before they know that their statement is a COPY.
     while (message.type() == 'H' || message.type() == 'S') {
       message = in.next();
     }

@@ -24,7 +24,7 @@ public record CancelKey(int pid, int secret) {
     return () -> (hash(node) << NUMBER_BITS) | number.updateAndGet(last -> last % NUMBER_MAX + 1);
   }
 
-  /** Whether this node may have a process id. Several nodes can have one hash. */
+  /** Whether a process id may belong to this node. Several nodes can have the same hash. */
   public static boolean canBeOf(int pid, String node) {
     return pid >>> NUMBER_BITS == hash(node);
   }

@@ -31,14 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client from its first byte to its last. {@link #run} has a thread of its own; any thread may
- * call the other methods. Nothing interrupts that thread, because it may be in the storage engine.
+ * One client's connection, from its first byte to its last. {@link #run} passes through {@link
+ * Startup} and the login, and then lets {@link Requests} serve the session.
+ *
+ * <p>{@code run} has a thread of its own; any thread may call the other methods. Nothing interrupts
+ * that thread, because it may be in the storage engine. To end it, other threads tell the session
+ * to abort its statement, and shut down the socket's input or close the socket.
  */
 final class Connection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /**
-   * How long a terminated client has to read the reason. One that reads nothing blocks the thread.
+   * How long the client of a terminated session has to read the reason. After that the socket is
+   * closed, because a client that reads nothing would block the thread.
    */
   private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
 
@@ -70,9 +75,11 @@ final class Connection {
   private final Liveness liveness = new Liveness();
   private final long acceptedNanos;
   private final Shared server;
+  /** Completes when the client has logged in. */
   private final CompletableFuture<Session> session = new CompletableFuture<>();
   private volatile boolean staysConnected;
   private volatile BooleanSupplier isRevoked = () -> false;
+  /** Why another thread has ended the input. The connection's thread reports it to the client. */
   private volatile Optional<SqlException> stopReason = Optional.empty();
   private volatile OptionalLong terminatedNanos = OptionalLong.empty();
 
@@ -102,7 +109,9 @@ final class Connection {
     }
   }
 
-  /** Returns the error with which the connection ends. */
+  /**
+   * Runs the startup and the session, and returns the error to tell the client at the end, if any.
+   */
   private Optional<SqlException> converse(Startup startup) {
     String caller = socket.getInetAddress().getHostAddress();
     try {
@@ -127,7 +136,10 @@ final class Connection {
     }
   }
 
-  /** Of all errors of a login, only 57P03 makes libpq try its next host. */
+  /**
+   * Turns a shutdown during the login into the error 57P03. Of all errors of a login, only that one
+   * makes libpq try its next host.
+   */
   private SqlException asRefusalOfLogin(SqlException error) {
     return error.state() == SqlState.ADMIN_SHUTDOWN && !session.isDone()
         ? cannotConnect("the node stops")
@@ -182,6 +194,7 @@ final class Connection {
       opened.activity().onTerminate(this::terminate);
       startup.out().setEncoding(opened::encoding);
       session.complete(opened);
+      // AuthenticationOk, and then BackendKeyData with the key for cancelling.
       startup.out().begin('R').int32(0).end();
       startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();
       opened.greet();
@@ -264,7 +277,7 @@ final class Connection {
     }
   }
 
-  /** Ends the connection without a word. */
+  /** Ends the connection without a message to the client. */
   void close() {
     interrupt(shutdown());
     try {

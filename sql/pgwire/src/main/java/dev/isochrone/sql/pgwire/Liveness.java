@@ -14,7 +14,10 @@ final class Liveness {
   /** A vanished client must lose its locks within 30 s, including the wait for the first probe. */
   static final int SILENT_SECONDS_MAX = 20;
 
-  /** The kernel's table is no snapshot, so one reading can miss an open connection. */
+  /**
+   * The kernel's table is no snapshot, so one reading can miss an open connection. It counts as
+   * closed only after this many readings in a row.
+   */
   static final int CLOSED_SECONDS_MAX = 3;
 
   private int silentSeconds;
@@ -28,10 +31,12 @@ final class Liveness {
     socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, SILENT_SECONDS_MAX / PROBE_SECONDS);
   }
 
+  /** Takes this second's sample, and tells whether the client now counts as gone. */
   boolean isGoneAfter(TcpTable.Entry sample) {
     closedSeconds = sample.isOpen() ? 0 : closedSeconds + 1;
     silentSeconds = sample.unanswered() == 0 ? 0 : silentSeconds + 1;
-    // The probes of a full window can be two minutes apart, and one may simply be lost.
+    // One unanswered probe proves nothing: while the client's receive window is full, probes can be
+    // two minutes apart, and one may simply be lost.
     return closedSeconds >= CLOSED_SECONDS_MAX
         || (silentSeconds >= SILENT_SECONDS_MAX && sample.unanswered() > 1);
   }

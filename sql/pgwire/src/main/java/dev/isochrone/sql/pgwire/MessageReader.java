@@ -14,9 +14,15 @@ import java.util.Deque;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reads the messages of a client that has logged in. It keeps those of the current request, which
- * ends with {@code ReadyForQuery}, so that the request can run again after a conflict. Throws
- * {@link UncheckedIOException} if the connection ends.
+ * Reads the messages of a client that has logged in. It keeps the messages of the current request,
+ * which ends with {@code ReadyForQuery}, so that the request can run again after a conflict. If a
+ * request grows too large to keep, it can no longer be repeated.
+ *
+ * <p>All connections share a budget of bytes. A large message takes its size from the budget until
+ * it is forgotten, and is refused if the budget is exhausted. Many kept small messages take an
+ * <b>allowance</b> from the same budget.
+ *
+ * <p>Throws {@link UncheckedIOException} if the connection ends.
  */
 final class MessageReader {
   static final int MESSAGE_BYTES_MAX = Parser.CHARACTERS_MAX;
@@ -29,18 +35,20 @@ final class MessageReader {
 
   private static final int KEPT_MESSAGES_MAX = 4_096;
 
-  /** What a message takes besides its bytes. */
+  /** The memory that a kept message takes besides its bytes. */
   private static final int MESSAGE_BYTES_MIN = 64;
 
   private final DataInputStream in;
   private final ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES);
   private final Semaphore budget;
+  /** The messages that {@code next} returns before it reads more: peeked or rewound ones. */
   private final Deque<Message> ahead = new ArrayDeque<>();
+  /** The messages of this request that {@code next} has returned. */
   private final Deque<Message> kept = new ArrayDeque<>();
   private int keptBytes;
   private boolean isRequestKept = true;
 
-  /** What it has taken from the budget to keep many small messages. */
+  /** The bytes that this reader has taken from the budget to keep many small messages. */
   private int allowance;
 
   /**
@@ -64,12 +72,14 @@ final class MessageReader {
     return message;
   }
 
+  /** Whether the request's messages so far can stay in memory. Takes more allowance if needed. */
   private boolean canKeep() {
     if (!isRequestKept || keptBytes > KEPT_BYTES_MAX || kept.size() > KEPT_MESSAGES_MAX) {
       return false;
     }
     while (keptBytes + MESSAGE_BYTES_MIN * kept.size() > SMALL_BYTES_MAX + allowance) {
-      // A repeat only saves the client an error, so it must leave room for the largest message.
+      // A repeat only saves the client an error, so keeping messages for it must leave room in the
+      // budget for the largest message.
       if (budget.availablePermits() < MESSAGE_BYTES_MAX + SMALL_BYTES_MAX
           || !budget.tryAcquire(SMALL_BYTES_MAX)) {
         return false;
@@ -112,7 +122,7 @@ final class MessageReader {
     keptBytes = 0;
   }
 
-  /** Returns the budget of all messages. */
+  /** Gives all bytes back to the budget. Call it when the connection ends. */
   void release() {
     rewind();
     ahead.forEach(message -> budget.release(cost(message.length())));

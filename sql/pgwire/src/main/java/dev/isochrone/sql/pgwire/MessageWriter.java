@@ -10,8 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * Collects messages, and sends them in one call when it is full or flushed. A message that was
- * begun and not ended is dropped. Throws {@link UncheckedIOException} if the connection ends.
+ * Collects the messages to a client, and sends them in one call when the buffer is half full or is
+ * flushed. Until something of an answer was sent, {@code rewind} can drop it, so that the request
+ * can run again unnoticed. A message that was begun and not ended is dropped. Throws {@link
+ * UncheckedIOException} if the connection ends.
  */
 final class MessageWriter {
   private static final int BUFFER_BYTES = 32 << 10;
@@ -95,7 +97,7 @@ final class MessageWriter {
     int8(0).end();
   }
 
-  /** Sends a notice ahead of the collected messages, which can still be rewound. */
+  /** Sends a notice at once, ahead of the collected messages. Those can still be rewound. */
   void noticeAtOnce(SqlException notice) {
     MessageWriter ahead = new MessageWriter(out);
     ahead.setEncoding(encoding);

@@ -8,8 +8,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends a session's notifications between its transactions. The connection's thread then waits for
- * a request, so another thread writes. The monitor hands the writer from one to the other.
+ * Sends a session's notifications of {@code NOTIFY} between its transactions. At that time the
+ * connection's thread is blocked reading the next request, so another thread writes them.
+ *
+ * <p>Both threads use the same {@link MessageWriter}, and this object's monitor hands it over. The
+ * other thread may write only while {@code isIdle} is set: from a {@code ready} outside a
+ * transaction until {@code pause}.
  */
 final class NotificationSender {
   private final Session session;
@@ -18,8 +22,8 @@ final class NotificationSender {
   private final Executor thread = Threads.worker("sql-notifications", 1);
 
   /**
-   * The arrivals that no task has looked at. A connection has at most one task, which blocks while
-   * its client reads nothing.
+   * How many calls of {@code onArrival} the task has not handled yet. A task starts only if this
+   * was 0, so a connection has at most one task. That task blocks while its client reads nothing.
    */
   private final AtomicInteger arrivals = new AtomicInteger();
 
@@ -32,7 +36,7 @@ final class NotificationSender {
     this.checkValid = checkValid;
   }
 
-  /** Never blocks. */
+  /** Notes that a notification has arrived. Never blocks. */
   void onArrival() {
     if (arrivals.getAndIncrement() == 0) {
       thread.execute(() -> {
@@ -43,7 +47,12 @@ final class NotificationSender {
     }
   }
 
-  /** Ends an answer with {@code ReadyForQuery}, and gives up the writer until {@link #pause}. */
+  /**
+   * Ends an answer with {@code ReadyForQuery}. The caller must not use the writer until {@link
+   * #pause}.
+   *
+   * @param status the transaction's status in the protocol; {@code I} means that none is open
+   */
   synchronized void ready(char status) {
     if (status == 'I') {
       writeAll();
@@ -53,6 +62,7 @@ final class NotificationSender {
     isIdle = status == 'I';
   }
 
+  /** Takes the writer back for the connection's thread. */
   synchronized void pause() {
     isIdle = false;
   }

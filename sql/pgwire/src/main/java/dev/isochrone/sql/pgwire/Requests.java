@@ -76,6 +76,7 @@ final class Requests {
   private boolean awaitNextRequest(NotificationSender notifications) throws IOException {
     try {
       endRequest(notifications);
+      // The letters d, c and f are CopyData, CopyDone and CopyFail.
       while ("dcf".indexOf(awaitRequest()) >= 0) {
         // The rest of a failed COPY begins no request.
         var _ = in.next();
@@ -103,7 +104,7 @@ final class Requests {
     }
   }
 
-  /** Returns false if the request must run again. */
+  /** Handles the messages of one request. Returns false if the request must run again. */
   private boolean runRequest() {
     completed = 0;
     Message message;
@@ -124,10 +125,12 @@ final class Requests {
     return true;
   }
 
+  /** Whether the message ends its request: Sync, Query or FunctionCall. */
   private static boolean isLast(Message message) {
     return message.type() == 'S' || message.type() == 'Q' || message.type() == 'F';
   }
 
+  /** Reports an error, fails the transaction, and skips the rest of the request up to its Sync. */
   private void fail(SqlException error, Message failed) {
     if (error.state() == SqlState.ADMIN_SHUTDOWN) {
       throw new FatalException(error);
@@ -176,7 +179,10 @@ final class Requests {
     }
   }
 
-  /** The message of an exception may quote values, which logs must not have. */
+  /**
+   * Copies an exception's class name and stack for the log. It leaves out the message, which may
+   * quote values that logs must not have.
+   */
   private static Exception withoutMessage(RuntimeException fault) {
     Exception copy = new Exception(fault.getClass().getName());
     copy.setStackTrace(fault.getStackTrace());
@@ -285,7 +291,9 @@ final class Requests {
     if (portal.isEmpty()) {
       out.begin('I').end();
     } else {
-      // A client can't expect an answer before it has sent a further message.
+      // If a Sync follows, this statement is the request's last. Waiting for the next message is
+      // safe, because a client can't expect an answer before it has sent one. A COPY from the
+      // client is the exception.
       run(portal, rowsMax, /* isLast= */ !portal.isCopyIn() && in.peek() == 'S');
     }
   }

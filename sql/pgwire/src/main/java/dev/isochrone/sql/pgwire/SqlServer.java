@@ -146,6 +146,7 @@ public final class SqlServer implements AutoCloseable {
     while (!listener.isClosed()) {
       int pid = node.nextPid();
       try {
+        // The ids form a cycle, so an old connection may still have this one.
         if (!connections.containsKey(pid)) {
           start(listener.accept(), pid);
         }
@@ -183,7 +184,10 @@ public final class SqlServer implements AutoCloseable {
     thread.start();
   }
 
-  /** The client waits until this ends, so the cancel does not hit its next statement. */
+  /**
+   * Cancels here, or else at other nodes. The client waits until this method ends, so the cancel
+   * does not hit its next statement.
+   */
   private void onCancelRequest(CancelKey key, String address) {
     if (!cancel(key, address)) {
       node.forwardCancel(key, address);

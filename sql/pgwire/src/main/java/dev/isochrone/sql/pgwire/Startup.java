@@ -84,6 +84,8 @@ final class Startup implements Authenticator.Prompt {
       } else if ((code != SSL_REQUEST && code != GSS_REQUEST)
           || socket instanceof SSLSocket
           || !requests.add(code)) {
+        // This must be the startup message. A request for encryption that is repeated, or comes
+        // within TLS, fails there as an unknown version.
         return Optional.of(parameters(code, message));
       } else if (code == SSL_REQUEST && tls.isPresent()) {
         socket.getOutputStream().write('S');
@@ -138,6 +140,7 @@ final class Startup implements Authenticator.Prompt {
     byte[] length = new byte[Integer.BYTES];
     in.readFully(length);
     if (length[0] == TLS_HANDSHAKE && tls.isPresent() && !(socket instanceof SSLSocket)) {
+      // The client has begun TLS directly, without asking for it first.
       beginTls(length);
       return readUntyped();
     }
@@ -173,8 +176,9 @@ final class Startup implements Authenticator.Prompt {
   }
 
   /**
-   * The JDK closes both directions of TLS at the end of its input, but not at an interruption. A
-   * server that stops ends the input, and must still tell the client why.
+   * Turns the end of the socket's input into an {@code InterruptedIOException}. A server that stops
+   * shuts down the input, and must still tell the client why. The JDK closes both directions of TLS
+   * at the end of its input, but not at an interruption.
    */
   private static final class EndAsInterruption extends FilterInputStream {
     EndAsInterruption(InputStream in) {
@@ -215,6 +219,7 @@ final class Startup implements Authenticator.Prompt {
     }
     message.checkEnd();
     if (version != VERSION || !extensions.isEmpty()) {
+      // NegotiateProtocolVersion: the server has only 3.0, and none of these extensions.
       out.begin('v').int32(VERSION).int32(extensions.size());
       extensions.forEach(out::string);
       out.end();

@@ -129,14 +129,18 @@ public record ClusterView(
   }
 
   /**
-   * The same with only the slowest origin of each region and those that withhold a freeze, and only
-   * the row counts of some tables.
+   * A shorter status. Of the partitions that send changes to a replica, it lists only the slowest
+   * of each region, and those whose freeze is withheld until their disks are verified. It has the
+   * row counts of only the given tables.
    */
   public NodeStatus briefStatus(Set<Integer> countedTables) {
     return status(replica -> true, /* isBrief= */ true, countedTables::contains);
   }
 
-  /** The status with only the first partition of each log, and without row counts. */
+  /**
+   * A status with only one partition of each Raft log, and without row counts. Partitions can share
+   * a log.
+   */
   public NodeStatus sampleStatus() {
     Set<GroupId> logs = new HashSet<>();
     return status(replica -> logs.add(replica.groupId()), /* isBrief= */ false, table -> false);
@@ -172,7 +176,7 @@ public record ClusterView(
     return (int) Math.round(disk.usedFraction() * PERMILLE);
   }
 
-  /** That of the slowest link that this node leads; empty if it knows none. */
+  /** The lag of the slowest link of the partitions that this node leads; empty if none is known. */
   Optional<Duration> greatestLag() {
     return localNode.region().layout().partitions().stream()
         .filter(partition -> replicas.findLeader(partition.id()).isPresent())
@@ -245,6 +249,10 @@ public record ClusterView(
         OptionalLong.of(metadata.sessionDigest()));
   }
 
+  /**
+   * Describes who leads a partition. If this node leads it, the last part says why it serves no
+   * writes now, or why its split or merge waits.
+   */
   private ReplicaStatus.Leadership leadership(int partition, PartitionReplica replica) {
     return new ReplicaStatus.Leadership(
         replica.term(),
@@ -289,6 +297,10 @@ public record ClusterView(
             .array());
   }
 
+  /**
+   * Describes how far the changes of other regions' partitions have arrived at a replica. It leaves
+   * out the partitions that have merged into others.
+   */
   private List<ReplicaStatus.Arrived> arrivals(PartitionMetadata metadata, boolean isBrief) {
     Set<OriginPartition> slowest = isBrief ? slowestOrigins(metadata) : Set.of();
     return metadata.parts().cursors().entrySet().stream()

@@ -26,7 +26,12 @@ public final class LoadSamples {
 
   @GuardedBy("this") private Counters last;
 
-  /** A number of requests, the sum of their times, and where those with tables have run. */
+  /**
+   * Running totals of SQL statements.
+   *
+   * @param nanos the sum of their times
+   * @param withTables how many queries and writes have needed another region, and how many have not
+   */
   public record Requests(long count, long nanos, NodeSample.Statements withTables) {}
 
   private record Counters(

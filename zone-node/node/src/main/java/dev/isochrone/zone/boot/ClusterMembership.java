@@ -54,10 +54,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers the node with the controllers of its region and keeps its cluster directory up to date.
- * A new node waits until a controller accepts its disk, because an empty disk under a known name
- * has lost votes. After that the node can start without any controller, so a region survives the
- * loss of its controllers. It first waits for a controller to compare its disk, which may be an
- * older copy.
+ *
+ * <p>A node may join Raft groups only once its disk is <b>accepted</b>, which a controller decides
+ * at the registration. A new node waits for that however long it takes, because an empty disk under
+ * a known name has lost votes.
+ *
+ * <p>At later starts, the node sends the positions at which its logs end. A controller compares
+ * them with earlier reports, because the disk may be an older copy, and so <b>confirms</b> the
+ * start. If no controller answers in time, an accepted node <b>starts alone</b>, so a region
+ * survives the loss of its controllers. It then saves the positions in a <b>start note</b> and goes
+ * on trying to register. If the controllers refuse it later, it stops.
  *
  * <p>Thread-safe; only {@link #awaitDirectory} blocks.
  */
@@ -68,7 +74,10 @@ public final class ClusterMembership implements AutoCloseable {
   /** After this time, an accepted node starts although no controller answers. */
   private static final Duration START_ALONE_AFTER = Duration.ofSeconds(5);
 
-  /** The same while a controller answers. After a power failure they elect a leader soon. */
+  /**
+   * Replaces {@code START_ALONE_AFTER} while any controller answers. After a power failure, the
+   * controllers elect a leader soon.
+   */
   static final Duration START_WITHOUT_LEADER_AFTER = Duration.ofSeconds(60);
 
   private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(3);
@@ -97,14 +106,14 @@ public final class ClusterMembership implements AutoCloseable {
   @GuardedBy("this") private @Nullable RegionLease lease;
 
   /**
-   * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
-   * it.
+   * The cluster's format level; 0 until a controller has said it. From level 3 on, the disk
+   * remembers it.
    */
   private volatile int formatLevel;
 
   // Accessed by the scheduler's thread only.
 
-  /** Its logs are those of the disk before the node joined any group. */
+  /** What the node registers. Its log positions are from before the node joined any group. */
   private NodeRegistrar.Report report;
 
   private final GrowingPause registerPause = new GrowingPause(REGISTER_PAUSE_MAX);
@@ -230,7 +239,10 @@ public final class ClusterMembership implements AutoCloseable {
         controllers, controllerHealth, cache, lease(), () -> formatLevel, this::report);
   }
 
-  /** Asks for the first grant while the node opens its replicas. A new node has no old rows. */
+  /**
+   * Creates the region lease at the first call, so that its first grant is requested while the node
+   * opens its replicas. A new node has no old rows, so it need not fear a failover of them.
+   */
   private synchronized RegionLease lease() {
     if (lease == null) {
       Directory directory = directory();
@@ -251,7 +263,10 @@ public final class ClusterMembership implements AutoCloseable {
         scheduler, DiskAcceptance.LOG_DELAY, DiskAcceptance.LOG_INTERVAL, this::logWaiting);
   }
 
-  /** Where the logs on the disk end; at a start that was not confirmed, if there was one. */
+  /**
+   * Returns where the logs on the disk end. If an earlier start was never confirmed, it returns the
+   * positions from that start's note, because the logs may have been completed since.
+   */
   private static Optional<SortedMap<Integer, LogPosition>> readLogs(
       DataDirectory data, DirectoryCache cache, Region region) throws IOException {
     Optional<SortedMap<Integer, LogPosition>> noted = data.startNote().read();
@@ -287,8 +302,8 @@ public final class ClusterMembership implements AutoCloseable {
     Threads.runUnlessStopped(
         scheduler,
         () -> {
-          // Only after a controller has checked the disk: it would otherwise be compared with
-          // entries that this run has added.
+          // Report only after a controller has checked the disk. The disk would otherwise be
+          // compared with entries that this run has added.
           if (isConfirmed && deleteStartNote()) {
             logReporter.send(data.cluster().orElseThrow(), data.node(), running);
           }
@@ -300,7 +315,10 @@ public final class ClusterMembership implements AutoCloseable {
     adoptFormatLevel(controllerHealth.formatLevel());
   }
 
-  /** Only controllers that have accepted the disk are known to be those of its cluster. */
+  /**
+   * Raises the format level, but only once the start is confirmed. Only controllers that have
+   * accepted the disk are known to be those of its cluster.
+   */
   private void adoptFormatLevel(int level) {
     try {
       if (isConfirmed && level > formatLevel) {
@@ -313,7 +331,10 @@ public final class ClusterMembership implements AutoCloseable {
     }
   }
 
-  /** A second process on the same disk may have left a note before it failed. */
+  /**
+   * Deletes the start note, and returns whether that worked. Even after a confirmed start there can
+   * be a note: a second process on the same disk may have left it before it failed.
+   */
   private boolean deleteStartNote() {
     try {
       data.startNote().delete();
@@ -324,7 +345,11 @@ public final class ClusterMembership implements AutoCloseable {
     }
   }
 
-  /** A clone must not register, because its addresses would replace those of the node. */
+  /**
+   * Registers the node, unless it already runs from another copy of this disk. Such a clone must
+   * not register, because its addresses would replace those of the node. The check first waits
+   * briefly for a current directory, which has the node's address.
+   */
   private void registerUnlessCloned() {
     var _ =
         cache
@@ -384,8 +409,13 @@ public final class ClusterMembership implements AutoCloseable {
     }
   }
 
+  /**
+   * Handles a refused registration. A permanent refusal stops the node. After any other, the node
+   * tries again, and starts alone if it may.
+   */
   private void onRefused(Refusal refusal) throws IOException {
     if (refusal.kind() == RefusalKind.NEVER) {
+      // The refusal may be due to outdated positions, so register again if the logs have grown.
       if (!acceptance.isDone() && hasNewLogs()) {
         register();
         return;
@@ -421,8 +451,8 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   /**
-   * Whether the logs have grown since they were read, because the previous process was still
-   * stopping.
+   * Reads the logs' positions again into the report, and tells whether they have changed. They can
+   * grow after the first reading if the previous process was still stopping.
    */
   private boolean hasNewLogs() throws IOException {
     Optional<SortedMap<Integer, LogPosition>> logs = readLogs(data, cache, report.region());

@@ -35,11 +35,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The first start of a node in a cluster without controllers. The node joins no Raft group until
- * the other members have confirmed that its disk is new ({@link DiskAcceptance}). Meanwhile it
- * notes the disks of the others, which may be new as well.
+ * the other members have confirmed that its disk is new ({@link DiskAcceptance}), because an empty
+ * disk under a known name has lost votes. Meanwhile it notes the disks of the others, which may be
+ * new as well.
  *
- * <p>They must also have the same region key. So the check is repeated at the first start with a
- * key, before anything is encrypted with it.
+ * <p>All members must also have the same region key for encryption. So the check is repeated at the
+ * first start with a key, before anything is encrypted with that key.
  *
  * <p>Thread-safe; only {@link #await} blocks.
  */

@@ -91,6 +91,7 @@ public record NodeContext(
       data.accept(directory.cluster().id());
     }
     if (data.cluster().isEmpty() || config.engine().converts()) {
+      // A node that is new, or is configured to convert its stores, keeps its rows in runs.
       data.raiseFormatLevel(FormatFeature.RUNS.level()); // Runs concern no other node.
     }
     data.bind(directory.cluster().id());

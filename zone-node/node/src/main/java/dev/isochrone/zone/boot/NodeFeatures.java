@@ -97,7 +97,7 @@ final class NodeFeatures {
   private final SqlLayer sql;
   private final GossipFeature gossip;
 
-  /** The port for clients comes first. */
+  /** The open ports: first the one for clients, then the one for servers. */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
 
   NodeFeatures(
@@ -320,7 +320,10 @@ final class NodeFeatures {
     tasks.start();
   }
 
-  /** Only the port for clients follows the region lease: servers need each other to regain it. */
+  /**
+   * Announces the port for clients as not serving while the node lacks its region lease for long.
+   * The port for servers always serves, because servers need each other to regain the lease.
+   */
   private void announceHealth() {
     if (node.controllers().checkInService().isEmpty()) {
       ports.getFirst().announceServing();

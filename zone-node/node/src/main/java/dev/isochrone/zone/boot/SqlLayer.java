@@ -67,7 +67,10 @@ public interface SqlLayer {
   /** Refuses a table whose definition keeps its rows from moving to another domain. */
   Optional<Refusal> checkDomainExit(TableName table);
 
-  /** Whether a new user or role of this name would get rights or members in SQL. */
+  /**
+   * Whether a new user or role of this name would get rights or members in SQL, because SQL's
+   * objects already name it.
+   */
   boolean hasLegacy(String name);
 
   DefinedReplays replays();

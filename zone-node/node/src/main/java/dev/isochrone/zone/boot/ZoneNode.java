@@ -113,12 +113,12 @@ public final class ZoneNode implements AutoCloseable {
   /**
    * Starts a node: opens its replicas, joins their Raft groups, then accepts requests.
    *
-   * @param configured has the configured id; the one in the context counts, because the cluster may
-   *     have given the node another one
+   * @param configured the configuration. The node's id is taken from the context instead, because
+   * the cluster may have given the node another one
    * @param onFailure called on any thread after an unrecoverable error, for example when a replica
-   *     or the thread of a link has stopped
+   * or the thread of a link has stopped
    * @throws IOException a port is in use, or the data directory can't be read or written
-   * @throws RestartLimitException the watchdog has just ended this node, and too often
+   * @throws RestartLimitException the watchdog has ended this node too often, and just again
    * @throws IllegalStateException the cluster has not accepted the data directory
    */
   public static ZoneNode start(
@@ -193,6 +193,7 @@ public final class ZoneNode implements AutoCloseable {
     }
     replicas.disk().check();
     for (PartitionEntry partition : region.layout().partitions()) {
+      // Partitions can share a log, which has the id of its first partition. Open each log once.
       boolean isFirst = partition.id() == partition.log();
       if (isFirst && region.hosts(partition.log()).contains(config.node())) {
         replicas.open(partition.log());

@@ -39,8 +39,10 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
   }
 
   /**
-   * All memtables. They make way for scans and for logs beyond their part, down to a quarter.
+   * The bytes for all memtables together. They shrink, down to a quarter, by what scans keep and by
+   * what the logs need beyond their own part.
    *
+   * @param logs the number of the node's Raft logs
    * @param scanBytes what scans keep of flushed memtables
    */
   public long memtableBytes(int logs, long scanBytes) {
@@ -53,7 +55,10 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return memtablesAndScans() / 2;
   }
 
-  /** The pages of Xodus, which has no rows once its store is converted. */
+  /**
+   * The page cache of the storage engine Xodus, which has no rows once its store is converted to
+   * runs.
+   */
   public long xodusCacheBytes() {
     return Math.min(engineCacheBytes, Math.max(XODUS_CACHE_BYTES_MIN, engineCacheBytes / 4));
   }
@@ -68,12 +73,17 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return rest() / 32;
   }
 
-  /** Unanswered writes of each kind: queued for a log, forwarded, waiting for other regions. */
+  /**
+   * The bytes for each of three kinds of unanswered writes: those queued for a log, those
+   * forwarded, and those waiting for other regions.
+   */
   public long writeBytes() {
     return rest() / 32;
   }
 
-  /** Open transactions besides the largest, and as much again for their commits. */
+  /**
+   * The bytes for all open transactions except the largest. Their commits may take as much again.
+   */
   public long transactionBytes() {
     return rest() / 8;
   }
@@ -88,7 +98,7 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return rest() / 32;
   }
 
-  /** One segment of each log together. */
+  /** The bytes that are shared among the logs for one segment of each. */
   public long segmentBytes() {
     return rest() / 64;
   }
@@ -99,7 +109,8 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
   }
 
   /**
-   * With more logs than this, memtables have nothing left to give, and the budget does not hold.
+   * The most logs that fit. Each log takes a minimum, which comes out of the memtables. With more
+   * logs, the memtables have nothing left to give, and the budget does not hold.
    */
   public long logsMax() {
     return (logBytes() + memtablesAndScans() * 3 / 4) / LOG_BYTES_MIN;

@@ -38,8 +38,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
- * Compares rows of the partitions that this node leads with their copies in other regions.
- * Thread-safe; never blocks.
+ * Compares rows of the partitions that this node leads with their copies in other regions, to find
+ * copies that are wrong. One request compares one partition with one region for a short time, and
+ * returns the key at which the next request continues. {@link CopyComparison} does the comparing.
+ *
+ * <p>A result is <b>starved</b> if the copies can't be compared now, for example because their link
+ * is paused or far behind. Thread-safe; never blocks.
  *
  * @param links the links from a partition that this node leads to other regions
  * @param canResend whether all servers can read copies of rows, which the first release can't
@@ -154,6 +158,7 @@ public record ComparisonHandler(
     return link.why().isEmpty() ? "" : ": " + link.why();
   }
 
+  /** Compares one page, as part of a task of long work that ends with the last page. */
   private Outcome<ComparedRows> compareAsTask(
       ComparisonQuery query, RegionEntry home, RegionEntry copy, PartitionReplica replica) {
     LongWork.Task task =
@@ -207,7 +212,8 @@ public record ComparisonHandler(
       }
       return Outcome.done(result(comparison, "", Bytes.EMPTY));
     } catch (RefusedException e) {
-      // This node reads its own rows without a server in between, so the copies are unreachable.
+      // Only the copies can be unreachable, because this node reads its own rows without a server
+      // in between. That makes the result starved.
       return e.refusal().code() == RefusalCode.HOME_UNREACHABLE
           ? Outcome.done(result(comparison, e.refusal().message(), Bytes.EMPTY))
           : Outcome.refused(e.refusal());

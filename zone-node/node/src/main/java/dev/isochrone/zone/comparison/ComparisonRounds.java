@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the rows of all partitions that this node leads with all their copies, again and again.
- * After each request it rests nine times as long as that took, so it uses a tenth of a core.
+ * A <b>round</b> does that once, one request at a time, and its results go to the log and the
+ * status. After each request it rests nine times as long as that took, so it uses a tenth of a
+ * core.
  */
 public final class ComparisonRounds {
   private static final Logger LOG = LoggerFactory.getLogger(ComparisonRounds.class);
@@ -52,7 +54,7 @@ public final class ComparisonRounds {
   private final Function<ComparisonQuery, CompletableFuture<Outcome<ComparedRows>>> comparison;
   private final Ticker ticker;
 
-  /** The number of different rows that the last complete comparison found. */
+  /** For each partition and region, the number of wrong copies in the last complete comparison. */
   private final Map<Copies, Integer> results = new ConcurrentHashMap<>();
 
   // Only tick uses these.
@@ -126,6 +128,7 @@ public final class ComparisonRounds {
     if (answer.outcome() instanceof Outcome.Done<ComparedRows> done) {
       found.addAll(done.value().differences());
       next = found.size() < DIFFERENCES_MAX ? done.value().next() : Bytes.EMPTY;
+      // A starved comparison keeps the previous result, unless it has already found differences.
       isComplete = done.value().starved().isEmpty() || !found.isEmpty();
     }
     if (next.isEmpty()) {

@@ -25,14 +25,16 @@ import java.util.stream.Stream;
  * Compares rows in their home region with copies in another region, while both change.
  *
  * <p>It works like a Merkle tree with 64 children per node: it compares digests of up to 64 ranges,
- * splits those that differ, and lists the rows of the small ones. Equal regions exchange a few
+ * splits those that differ, and lists the rows of the small ones. Equal regions exchange only a few
  * digests.
  *
- * <p>Both digests cover the versions up to the copy's frontier. They also differ where a row was
- * overwritten after it, so only the listed versions decide: each side has all versions up to its
- * frontier. If one side has a newer version of a row than the other, it is on its way if it is
- * above the other side's frontier. Otherwise the copy is wrong. For multi-master rows, {@link
- * SiblingSummary} decides.
+ * <p>Both digests cover the versions up to the copy's frontier. Digests can differ although no copy
+ * is wrong, where a row was overwritten after that frontier. So only the listed versions decide.
+ * Each side has all versions up to its own frontier. If one side has a newer version of a row than
+ * the other, and that version is above the other side's frontier, it is just on its way. Otherwise
+ * the copy is wrong. For example, a version from 10:05 may be missing at a copy whose frontier is
+ * 10:04, but not at one whose frontier is 10:06. For multi-master rows, {@link SiblingSummary}
+ * decides.
  *
  * <p>Not thread-safe.
  */
@@ -114,6 +116,11 @@ final class CopyComparison {
     return Optional.empty();
   }
 
+  /**
+   * Splits a span, compares the digests of its parts, and adds a step for each part that differs.
+   * Either side may answer for only the first parts; the rest then becomes a step too. Steps are
+   * pushed in reverse, so that they are taken in the order of their keys.
+   */
   private void compareDigests(SlotSpan span, RowSource copy, Deque<Step> todo)
       throws RefusedException {
     List<SlotSpan> parts = span.split(RowSource.RANGES_MAX);
@@ -148,7 +155,7 @@ final class CopyComparison {
     if (isTooFarBehind(copies.frontier(), homes.frontier())) {
       return;
     }
-    // Both sides have listed all their rows up to the first of these keys.
+    // A list may be cut off. Both lists are complete up to the lowest last key of a cut list.
     Optional<StoredKey> last =
         Stream.of(copies, homes)
             .filter(RowList::hasMore)
@@ -172,12 +179,14 @@ final class CopyComparison {
         .filter(row -> last.isEmpty() || row.key().compareTo(last.get()) <= 0);
   }
 
+  /** Compares the two sides' versions of one row, and notes a difference. */
   private void add(RowSummary atHome, RowSummary atCopy, RowList homes, RowList copies) {
     if (atHome.isDeleted() && atCopy.isDeleted()) {
       return; // Regions may forget deleted rows at different times.
     }
     if ((atHome.isNewerThan(atCopy) ? atHome : atCopy).otherHome().isPresent()
         && !missesDeletion(atHome, atCopy, copies)) {
+      // The row has moved, so its newest version is from another home.
       return; // That home compares the row.
     }
     boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
@@ -188,7 +197,11 @@ final class CopyComparison {
     difference.ifPresent(kind -> differences.add(new RowDifference(atHome.key(), kind)));
   }
 
-  /** Whether the copy lacks a later home's deletion. That home's digests can't show it. */
+  /**
+   * Whether the copy lacks a deletion that a later home of the row has written, although the copy's
+   * frontier covers it. That home's own comparison can't find this, because digests leave out
+   * deleted rows.
+   */
   private static boolean missesDeletion(RowSummary atHome, RowSummary atCopy, RowList copies) {
     return atHome.isDeleted()
         && atHome.isNewerThan(atCopy)

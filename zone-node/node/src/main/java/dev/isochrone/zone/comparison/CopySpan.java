@@ -40,7 +40,10 @@ record CopySpan(int partition, SlotSpan span) {
     return spans;
   }
 
-  /** A former home answers for a row until the next one has written it. */
+  /**
+   * Whether the region is or was a home of the table's rows. A former home still compares a row
+   * until the next home has written it.
+   */
   private static boolean hasBeenHome(Directory directory, TableSpec table, Region region) {
     return directory.homes(table).contains(region)
         || directory

@@ -18,11 +18,14 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The rows that a partition answers for: those that it wrote, and those that removed regions and
- * relocations have left to it. In multi-master tables it answers for all rows of its slots.
+ * The rows that a partition answers for in a comparison: those whose newest version it wrote, and
+ * those that removed regions and relocations have left to it. In multi-master tables it answers for
+ * all rows of its slots. Both sides of a comparison select their rows with the same scope.
  *
+ * @param origin the partition
  * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
- *     agree on the owners of all rows
+ * agree on the owners of all rows
+ * @param owners tells which origin answers for a version: its writer, or else the row's home
  */
 public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Owners owners) {
   /** Refuses a comparison whose sides may disagree on the owners of rows. */
@@ -45,8 +48,10 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
   }
 
   /**
-   * Whether a store can be compared. With a removal in its log, it has all versions of that region.
-   * Rows of a departing region can be overwritten by their next home at any time.
+   * Whether a store can be compared under this scope. Its log must have the same number of
+   * removals, because only with a removal in its log does it have all versions of that region. And
+   * neither side may be leaving the cluster, because the next home can overwrite a departing
+   * region's rows at any time.
    */
   boolean isValidFor(PartitionMetadata metadata) {
     Departures departures = metadata.parts().departures();
@@ -55,6 +60,10 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
         && !metadata.isDeparting();
   }
 
+  /**
+   * Whether the partition answers for a row. Usually the row's writer does. {@code owners} decides
+   * instead if the row has a home and its table was relocated, or if the writer was removed.
+   */
   boolean contains(KeyedRow row, PartitionMetadata metadata) {
     Origin writer = row.row().version().stamp().origin();
     ActiveRule rule = metadata.parts().rules().get(row.key().tableId());

@@ -30,7 +30,7 @@ public interface RowSource {
    * The first rows of a range, including deleted ones.
    *
    * @param frontier as in {@link Digests}
-   * @param frontiers the same for each origin, for multi-master rows
+   * @param frontiers such a frontier for each origin, for multi-master rows
    * @param rows ascending by key; not empty if {@code hasMore}
    */
   record RowList(

@@ -57,13 +57,15 @@ public record SiblingSummary(
   }
 
   /**
-   * What another region's row lacks of this one. Versions that only the other region has are found
-   * by the comparison in the other direction.
+   * Tells what is wrong with another region's copy of this row, if anything. A version is lacking
+   * if the copy's frontier covers it, but the copy neither has it nor has replaced it. Versions
+   * that only the other region has are found by the comparison in the other direction.
    *
    * @param frontiers for each origin, the time up to which the other region has all versions
    */
   Optional<Kind> difference(SiblingSummary copy, CausalContext frontiers) {
     if (copy.isEmpty() && !hashes.keySet().stream().allMatch(frontiers::covers)) {
+      // The copy has no row, and some versions are still on their way to it.
       return Optional.empty(); // The versions that had arrived may be forgotten deletions.
     }
     boolean isLacking = false;

@@ -97,7 +97,8 @@ public final class StoredRows implements RowSource {
               && keyBytes <= limits.listKeyBytesMax()) {
             KeyedRow row = rows.next();
             boolean isOwn = scope.contains(row, snapshot.metadata());
-            // The version of a later home explains why a side no longer has the compared one.
+            // Also list the rows that a later home has written, whose home epoch shows a move. Such
+            // a version explains why a side no longer has the compared one.
             if (isOwn || row.row().version().homeEpoch() >= HomeVersions.FIRST) {
               RowSummary summary =
                   RowSummary.of(row, RowScope.policy(row, snapshot.metadata()), !isOwn);
@@ -111,7 +112,10 @@ public final class StoredRows implements RowSource {
         });
   }
 
-  /** Regions forget deleted rows at different times. */
+  /**
+   * Whether the row is deleted. Digests leave such rows out, because regions forget them at
+   * different times.
+   */
   private static boolean canBeForgotten(KeyedRow row) {
     return RecordCodec.isTombstone(row.row().record());
   }

@@ -106,7 +106,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
     observer.onCompleted();
   }
 
-  /** Keeps the tables for which the caller has any grant, unless they are dropped. */
+  /** Removes from the answer the tables that are dropped, or for which the caller has no grant. */
   private static DescribeAnswer visible(DescribeAnswer answer, Caller caller, RowDemands demands) {
     Directory all = answer.getDirectory();
     List<Table> visible =

@@ -8,21 +8,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Undrops the objects of SQL, whose definitions the controllers can't read. Never blocks. */
+/**
+ * Undrops the objects of SQL. The controllers undrop other tables by themselves, but they can't
+ * read SQL's definitions, so the node's SQL layer does this work. Never blocks.
+ */
 public interface DefinedUndrops {
-  /** The kept table with this id, unless the controllers undrop it by themselves. */
+  /** The dropped table with this id, if it is still kept and SQL must undrop it. */
   Optional<TableSpec> find(int id);
 
-  /** Returns notes for people. Checks the caller's grants on each table that it changes. */
+  /**
+   * Undrops a table, and returns notes for the user. Checks the caller's grants on each table that
+   * it changes.
+   */
   CompletableFuture<Outcome<List<String>>> run(Caller caller, TableSpec dropped);
 
-  /** Returns notes for people. Reads and writes the rows with the caller's grants. */
+  /**
+   * Brings back a table's deleted rows as of a moment, and returns notes for the user. Reads and
+   * writes the rows with the caller's grants.
+   */
   CompletableFuture<Outcome<List<String>>> undropRows(
       Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts);
 
-  /** Like {@link #undropRows}, for a dropped column. */
+  /** Brings back a dropped column. Notes and grants are as in {@link #undropRows}. */
   CompletableFuture<Outcome<List<String>>> undropColumn(Caller caller, int tableId, String column);
 
-  /** Like {@link #undropRows}, for restored rows that must move to the homes of their parents. */
+  /**
+   * Moves restored rows to the homes of their parent rows. Notes and grants are as in {@link
+   * #undropRows}.
+   */
   CompletableFuture<Outcome<List<String>>> gatherRows(Caller caller, int tableId);
 }

@@ -134,7 +134,10 @@ public final class EncryptionFeature implements NodeFeature {
     return FieldPath.of("wrapping_key").construct(() -> WrappingKeyUri.parse(uri));
   }
 
-  /** Tells another node which keys this node has. */
+  /**
+   * Tells another node which keys this node has. If the request has trial keys, this node tries
+   * them out for its answer.
+   */
   private CompletableFuture<Outcome<KeyState>> describe(DescribeKeysRequest request)
       throws RefusedException {
     if (!request.getClusterId().equals(node.cluster().hex())

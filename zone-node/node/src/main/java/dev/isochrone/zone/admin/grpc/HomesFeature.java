@@ -45,7 +45,8 @@ public record HomesFeature(NodeParts node) implements NodeFeature {
   public void serve(Services clients, Services servers) {
     ClusterId cluster = node.cluster();
     Relay homes = node.relay(clients, "this cluster has no controllers, so its homes can't move");
-    // The controllers get no keys, so the node finds the scope.
+    // The controllers get no keys of rows, so this node resolves a key to the move's scope: the
+    // rows whose home changes.
     homes.translate(
         HomesGrpc.getMoveHomeMethod(),
         HomeDirectoryGrpc.getMoveScopeMethod(),

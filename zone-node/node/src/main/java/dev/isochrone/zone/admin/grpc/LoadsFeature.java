@@ -33,8 +33,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Loads}: passes its calls on to the controllers, and tells them which replicas
- * have all writes up to a freeze.
+ * {@code isochrone.v1.Loads}: passes the calls of a load on to the controllers. It also answers the
+ * controllers during a fence, when they ask which slots of this node's replicas have all writes up
+ * to the freeze.
  */
 public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> replicas)
     implements NodeFeature {
@@ -45,10 +46,16 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
           LoadsGrpc.getCommitMethod(),
           LoadsGrpc.getRollBackMethod());
 
-  /** The controllers refuse more tables, so a longer request need not fill the audit log. */
+  /**
+   * The most tables of a request that are checked and audited one by one. The controllers refuse a
+   * request with more, so it need not fill the audit log.
+   */
   private static final int TABLES_MAX = 100;
 
-  /** With a tick, this stays below the second for which a controller waits. */
+  /**
+   * How long {@code findFrozen} waits. Even with a tick added, this stays below the second for
+   * which a controller waits for the answer.
+   */
   private static final Duration FREEZE_WAIT = Duration.ofMillis(300);
 
   private static final Duration CLOSE_PAUSE = Duration.ofMillis(30);
@@ -81,7 +88,11 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
     servers.add(FreezesGrpc.getFindFrozenMethod(), this::findFrozen, answer -> answer);
   }
 
-  /** Waits only as a leader, because followers hear of a commit with the next entry. */
+  /**
+   * Lists the slots whose replicas here have all writes of the given origins, up to their freezes
+   * of a home version. It first waits briefly for the replicas that this node leads. It does not
+   * wait for followers, because they hear of a commit only with the next entry.
+   */
   private CompletableFuture<Outcome<FindFrozenAnswer>> findFrozen(FindFrozenRequest request)
       throws RefusedException {
     FieldPath.of("cluster_id")
@@ -109,8 +120,9 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
   }
 
   /**
-   * Other regions wait until each partition here has closed a time after the freezes of all. The
-   * ordinary timer would add half a second to each fence, while writers wait for it.
+   * Makes the leaders close timestamps at short intervals until {@code end} is done. Other regions
+   * wait until each partition here has closed a time after the freezes of all regions. The ordinary
+   * timer would add half a second to each fence, while writers wait for it.
    */
   private static void closeTimestampsUntil(Future<?> end, List<PartitionReplica> leaders) {
     CompletableFuture.delayedExecutor(CLOSE_PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)

@@ -114,6 +114,10 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
                     .build());
   }
 
+  /**
+   * Makes a partition refuse to prepare transactions, ahead of its split or merge. Answers once the
+   * partition has no prepared transaction left.
+   */
   private CompletableFuture<Outcome<PausePreparesAnswer>> pausePrepares(
       PausePreparesRequest request) throws RefusedException {
     if (!node.cluster().hex().equals(request.getClusterId())) {
@@ -129,11 +133,16 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
                 refusal, () -> FutureOutcomes.done(PausePreparesAnswer.getDefaultInstance())));
   }
 
+  /**
+   * Checks a request that begins a split. A repeated call only asks for the progress, and is not
+   * checked. Nor is any call while a split or merge of the region is copying rows.
+   */
   private Optional<Refusal> checkSplit(SplitRequest request) {
     boolean isNew = request.getNumber() >= region.get().layout().nextSplit() && !isCopying();
     return isNew ? checkVerified(request.getPartition()) : Optional.empty();
   }
 
+  /** Checks a request that begins a merge, with the same exceptions as {@code checkSplit}. */
   private Optional<Refusal> checkMerge(MergeRequest request) {
     boolean isNew =
         region.get().layout().partitions().stream()
@@ -147,8 +156,8 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
   }
 
   /**
-   * Spares the rows a wait. Without a replica here, only the partition's leader checks. A repeated
-   * call only asks for the progress, and is not checked.
+   * Refuses a split or merge that would have to wait, because the partition's rows would wait with
+   * it. If this node has no replica of the partition, only the partition's leader checks.
    */
   private Optional<Refusal> checkVerified(int partition) {
     return replicas.find(partition).flatMap(PartitionReplica::checkSplittable);
@@ -158,6 +167,8 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
     return region.moves().entrySet().stream()
         .map(move -> {
           List<PartitionEntry> partitions = region.layout().sharing(move.getKey());
+          // The partitions that share a log move together, so the first one's replicas stand for
+          // all.
           return new ReplicaMove(
               new TreeSet<>(partitions.stream().map(PartitionEntry::id).toList()),
               new TreeSet<>(partitions.get(0).replicas()),

@@ -36,9 +36,11 @@ import java.util.function.IntFunction;
 
 /**
  * {@code isochrone.v1.Relocations}: passes its calls on to the controllers, and tells them how far
- * this node is.
+ * this node has come with a relocation.
  *
- * @param relocatedSlots the slots that have finished the stage of a home version
+ * @param relocatedSlots takes the home version at which a stage of the relocation began, and gives
+ * the slots for which this node has finished that stage
+ * @param checkDomainExit refuses a table whose rows may not leave their residency domain
  */
 public record RelocationsFeature(
     NodeParts node,

@@ -55,10 +55,13 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
   private static final String WITHOUT_CONTROLLERS =
       "this cluster has no controllers; its tables and domains are defined in the cluster file of its nodes";
 
+  /** How long a list of dropped tables waits for the controllers to say how long each is kept. */
   private static final long ENDS_WAIT_MILLIS = 1_000;
 
   @Override
   public void declare(Permissions permissions) {
+    // Only administrators may create a table that has SQL's attributes, or a restored copy that
+    // another table's subjects also cover.
     permissions.declare(
         TablesGrpc.getCreateTableMethod(),
         (rows, q) ->
@@ -200,6 +203,7 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
         request.getSkipConflicts());
   }
 
+  /** Undrops a table: here if it is an object of SQL, and otherwise at the controllers. */
   private CompletableFuture<Outcome<TableAnswer>> undrop(UndropTableRequest request)
       throws RefusedException {
     TableName name = FieldPath.of("table").construct(() -> TableName.parse(request.getTable()));
@@ -217,7 +221,10 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
         .thenApply(outcome -> outcome.map(notes -> undropped(kept.get(), notes)));
   }
 
-  /** A materialized view returns as a new table. */
+  /**
+   * Builds the answer with the undropped table. It looks by id and then by name, because a
+   * materialized view returns as a new table.
+   */
   private TableAnswer undropped(TableSpec kept, List<String> notes) {
     Directory directory = node.directory().get();
     TableSpec table =
@@ -229,7 +236,10 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
     return TableAnswer.newBuilder().setTable(TableWire.toProto(table)).addAllNote(notes).build();
   }
 
-  /** The list needs no controller; only its ends do. */
+  /**
+   * Lists the dropped tables from this node's directory. Only the times until which they are kept,
+   * their "ends", need a controller. If none answers in time, the list has no ends.
+   */
   private CompletableFuture<Outcome<ListDroppedTablesAnswer>> listDropped(
       ListDroppedTablesRequest request) {
     var list =
@@ -288,7 +298,10 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
         .checkHistory(Duration.ofSeconds(attributes.getHistorySeconds()));
   }
 
-  /** A definition or an ancestry can name any other table, so only administrators set them. */
+  /**
+   * Whether the attributes are those of a table of SQL. Only administrators may set them, because a
+   * definition or an ancestry can name any other table.
+   */
   private static boolean isOfSql(TableAttributes attributes) {
     return attributes.hasLinks()
         || attributes.hasAncestry()

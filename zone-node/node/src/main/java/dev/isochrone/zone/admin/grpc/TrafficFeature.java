@@ -51,7 +51,10 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
     implements NodeFeature {
   private static final int WAITING_MAX = 8;
 
-  /** Well above the longest interval at which an idle region closes time. */
+  /**
+   * A region whose changes arrive later than this counts as lagging. It is well above the longest
+   * interval at which an idle region closes timestamps.
+   */
   private static final Duration LAG_MAX = Duration.ofSeconds(3);
 
   @Override
@@ -82,6 +85,7 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
         LoadWire::toProto);
   }
 
+  /** The recent traffic to the table with this id, or to all tables for 0. */
   private NodeTraffic hot(int table) {
     RecentRequests recent = gateway.traffic().recent(gateway.directory(), gateway.localRegion());
     return (table == 0 ? recent : recent.toTable(table)).traffic();
@@ -94,7 +98,7 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
     return isLagging() ? writers.lagging() : writers;
   }
 
-  /** Keeps the keys of tables that the caller may read. */
+  /** Removes from the answer the keys of tables that the caller may not read. */
   private static HotAnswer visible(HotAnswer answer, Caller caller, RowDemands demands) {
     Predicate<KeyTraffic> isReadable =
         key -> caller.meets(demands.allRows(key.getTable(), AuditLevel.ALL, Action.READ));
@@ -110,7 +114,10 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
     return visible.build();
   }
 
-  /** Without the partitions whose split would have to wait, so that no controller begins it. */
+  /**
+   * The load of each partition. It leaves out the partitions whose split would have to wait, so
+   * that no controller begins that split.
+   */
   private List<NodeLoad.PartitionLoad> loads() {
     return gateway.traffic().recent(gateway.directory(), gateway.localRegion()).load().stream()
         .filter(load ->
@@ -118,6 +125,7 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
         .toList();
   }
 
+  /** Whether another region's changes reach a partition that this node leads too late. */
   private boolean isLagging() {
     Directory directory = gateway.directory();
     return directory.region(gateway.localRegion()).stream()

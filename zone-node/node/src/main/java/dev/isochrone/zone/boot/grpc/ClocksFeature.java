@@ -15,7 +15,10 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Compares the node's clock with those of other nodes, and keeps its bound ahead. */
+/**
+ * Compares the node's clock with those of other nodes. It also keeps extending the clock's
+ * <b>bound</b>, a time on the disk that the clock never passes.
+ */
 public record ClocksFeature(NodeParts node) implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {

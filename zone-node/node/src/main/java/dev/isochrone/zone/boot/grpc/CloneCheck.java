@@ -19,8 +19,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Finds out whether a node also runs from a copy of its data directory. Two such processes would
- * vote twice as one member. The one that answers at the node's address in the directory is the
- * node, and the other one must end. Thread-safe; never blocks.
+ * vote twice as one member. The process that answers at the node's address in the directory is the
+ * node, and the other one must end.
+ *
+ * <p>The check reads the clock at that address, because the answer also has the location of the
+ * data directory, which differs in a copy. Thread-safe; never blocks.
  */
 public record CloneCheck(DataDirectory data, Channels channels) {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(3);

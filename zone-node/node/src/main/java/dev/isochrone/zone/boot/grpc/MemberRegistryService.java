@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code isochrone.internal.v1.Directories.RegisterNode} in a cluster without controllers: this
- * node keeps the data directory of each other node of its region, so that an empty one under a
- * known name is refused, and so is a node with another region key. All other methods are
- * unimplemented.
+ * {@code isochrone.internal.v1.Directories.RegisterNode} in a cluster without controllers. This
+ * node remembers the id of the data directory of each other node of its region. So it refuses an
+ * empty data directory under a known name. It also refuses a node with another region key. All
+ * other methods are unimplemented.
  */
 public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImplBase {
   private final ClusterId cluster;

@@ -75,7 +75,8 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
   }
 
   /**
-   * Gives this node's directory to a controller that lost its disk, or a node that reaches none.
+   * Gives this node's directory to a controller that has lost its disk, or to a node that reaches
+   * no controller. The answer is empty unless the directory is newer than the caller's.
    */
   private CompletableFuture<Outcome<FetchAnswer>> fetch(FetchRequest request)
       throws RefusedException {
@@ -92,6 +93,9 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
             isNewer ? FetchedDirectoryWire.toProto(copy.get()) : FetchAnswer.getDefaultInstance()));
   }
 
+  /**
+   * Returns the home version of a region's failover as this node knows it, or 0 if there is none.
+   */
   private CompletableFuture<Outcome<Integer>> findFailover(FindFailoverRequest request)
       throws RefusedException {
     FieldPath.of("cluster_id")

@@ -69,7 +69,8 @@ public final class ComparisonFeature implements NodeFeature {
 
   @Override
   public void declare(Permissions permissions) {
-    // Differences and page tokens have the keys of rows.
+    // Differences and page tokens contain the keys of rows. So if any table has row security, only
+    // administrators may compare.
     permissions.declare(
         ComparisonsGrpc.getCompareMethod(),
         (rows, q) ->

@@ -28,8 +28,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code isochrone.internal.v1.Copies}: describes the copies in the partitions that this node leads
- * to the home regions of their rows.
+ * {@code isochrone.internal.v1.Copies}: tells the home regions of rows about the copies in the
+ * partitions that this node leads. It serves digests and lists for comparisons, a partition's
+ * progress, and pages of rows for a home that has lost them. A request's {@code CopySubject} names
+ * the partition with the copies and the home partition; it is no subject of encryption.
  */
 record CopiesService(Gateway gateway, LocalReplicas replicas, ComparisonThreads threads) {
 

@@ -17,15 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the losses of a node's partitions to the controllers. The directory records them, so that
- * sequences skip the values that the lost writes may have reserved. Thread-safe.
+ * Reports to the controllers that a partition of this node has lost writes, for example on older
+ * disks. The directory records the loss, so that sequences skip the values that the lost writes may
+ * have reserved. The partition calls {@code report} repeatedly, and waits until it returns true.
+ * Thread-safe.
  */
 public final class GrpcLossReporter implements LossRestorer.Reporter {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcLossReporter.class);
 
   private final NodeParts node;
 
-  /** The last call, with the message of its refusal. */
+  /** The last call. Its result is the message of its refusal, or empty after a success. */
   private CompletableFuture<String> call = CompletableFuture.completedFuture("");
 
   public GrpcLossReporter(NodeParts node) {
@@ -38,6 +40,8 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     HomeVersions versions = directory.overrides().versions();
     Region region =
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
+    // In a region that was failed over, the loss is a gap in its late writes. The directory records
+    // that too, so that the region's lost transactions count as incomplete.
     boolean isGap =
         versions.isFailedOver(region)
             && directory.tables().values().stream()
@@ -46,7 +50,8 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     if (!isGap && !canLossDoHarm(directory)) {
       return true;
     } else if (isGap ? versions.hasGap(region) : versions.hasLoss(region, before)) {
-      // The freeze refuses the blocks of nodes that don't know of the loss.
+      // The directory has the loss. Now wait for the partition's freeze at that home version, which
+      // refuses blocks of sequence values from nodes that don't know of the loss.
       return state.isDeparting() || state.parts().freeze().homeVersion() >= versions.current();
     }
     send(
@@ -59,7 +64,10 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     return false;
   }
 
-  /** Whether a counter may run ahead of another region, or an index or foreign key can tear. */
+  /**
+   * Whether any table has a role in SQL that a loss could harm: a sequence's counter may run ahead
+   * of another region, and an index or foreign key can be torn.
+   */
   private boolean canLossDoHarm(Directory directory) {
     return FormatFeature.LOCALITIES.isOn(node.formatLevel())
         && directory.tables().values().stream()
@@ -67,6 +75,7 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
             .anyMatch(links -> !links.equals(Links.NONE) && !links.equals(Links.NO_ROWS));
   }
 
+  /** Sends the report, unless a call is under way. It logs a refusal only if its message is new. */
   private synchronized void send(RecordLossRequest request) {
     if (call.isDone()) {
       String logged = call.join();
