@@ -15,7 +15,7 @@ record Carts(IsochroneClient client) {
     return "added " + item + " in " + written.header().served().region();
   }
 
-  /** Reads the local copy, once that has what any region added half a second ago. */
+  /** Reads the local copy, which may be at most half a second behind the other regions. */
   String describe(String cart) throws RefusedException {
     return client
         .table("carts")

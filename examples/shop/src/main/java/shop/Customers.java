@@ -32,7 +32,10 @@ record Customers(Database database) {
         });
   }
 
-  /** Searches the connection's domain. It reads the hidden column sql_home only to show it. */
+  /**
+   * Finds a customer within the residency domain of the connection's node. The query reads the
+   * hidden column {@code sql_home} only so that the shop can show the home.
+   */
   static Customer find(Connection sql, String email) throws SQLException {
     String query = "SELECT id, name, sql_home FROM customers WHERE email = ?";
     try (ResultSet row = prepare(sql, query, email).executeQuery()) {

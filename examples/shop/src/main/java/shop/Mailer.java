@@ -35,7 +35,10 @@ record Mailer(IsochroneClient client) {
     return written.isEmpty() ? "no new orders" : String.join("\n", written);
   }
 
-  /** The mails and the group's position are one transaction, so a crash repeats no mail. */
+  /**
+   * Writes a mail for each inserted order of the batch. The mails and the group's position in the
+   * feed commit in one transaction, so a crash repeats no mail.
+   */
   private List<Mail> handle(GroupMember.Batch batch) throws RefusedException {
     TypedTable<Order> orders = client.table("orders", Order.class);
     TypedTable<Mail> outbox = client.table("mails", Mail.class);

@@ -14,9 +14,16 @@ import dev.isochrone.model.request.WriteAnswer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Collects answers of one stream into one message. Not thread-safe. */
+/**
+ * Collects answers of one stream into one message. The answers share the message's header, which is
+ * taken from the first successful answer and has the latest clock reading of all. Each answer has
+ * only its own part of a header, such as its version. Not thread-safe.
+ */
 public final class AnswerBatch {
-  /** With one more row, the message is still below the limit of 4 MiB. */
+  /**
+   * The bytes of rows at which a message is full. With one more row, the message is still below
+   * gRPC's limit of 4 MiB.
+   */
   private static final int ROWS_BYTES_MAX = 2 << 20;
 
   private final OperationAnswers.Builder message = OperationAnswers.newBuilder();

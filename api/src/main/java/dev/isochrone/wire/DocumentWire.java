@@ -29,7 +29,10 @@ public final class DocumentWire {
   /** More than the longest decimal that fits into a document, with all zeros written out. */
   private static final int DECIMAL_CHARS_MAX = 6_400;
 
-  /** A row that is shown gains at most the names and values in its table's definition. */
+  /**
+   * The limit of a document in an answer. A row of SQL is shown with the names of its columns and
+   * the values of missing fields, which add at most the size of its table's definition.
+   */
   private static final int SHOWN_BYTES_MAX =
       DocumentCodec.BYTES_MAX + TableAttributes.DEFINITION_BYTES_MAX;
 

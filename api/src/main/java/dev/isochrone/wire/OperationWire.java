@@ -72,6 +72,7 @@ public final class OperationWire {
   private static Outcome<Operation.Builder> toProto(
       WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
     RowWrite first = request.rows().get(0);
+    // A PatchRequest has no causal context, so a patch with one is sent as a general write.
     if (request.rows().size() > 1 || (first.patch().isPresent() && first.context().isPresent())) {
       return RequestWire.toWrite(request, header)
           .flatMap(write ->

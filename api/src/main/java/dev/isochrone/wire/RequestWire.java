@@ -258,6 +258,7 @@ public final class RequestWire {
 
   private static RowWrite row(dev.isochrone.api.v1.RowWrite row, FieldPath path)
       throws RefusedException {
+    // The field `add` marks a row as a patch. Its `document` then has the assigned fields.
     path.require(
         row.hasAdd() ? row.hasDocument() : !row.hasRemove(), "a patch needs document and add");
     return new RowWrite(

@@ -63,6 +63,8 @@ public final class ScanWire {
    */
   public static Outcome<ScanRequest> fromProto(
       dev.isochrone.api.v1.ScanRequest scan, Supplier<String> requestIds) {
+    // A caller that asks for packed rows without the columns of SQL, such as a backup, gets rows as
+    // they are stored, including the chunks of large values.
     return FieldPath.toOutcome(() ->
         new ScanRequest(
             HeaderWire.readWithSessionToken(scan.getHeader(), HEADER, requestIds),
@@ -132,7 +134,7 @@ public final class ScanWire {
     return proto.build();
   }
 
-  /** Translates the stored documents of a page that a node has made. */
+  /** Replaces each stored document in a page that a node has made by the row as SQL shows it. */
   public static dev.isochrone.api.v1.ScanPage show(
       dev.isochrone.api.v1.ScanPage page, ColumnView view) {
     var shown = page.toBuilder();

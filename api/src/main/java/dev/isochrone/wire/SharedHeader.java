@@ -10,7 +10,10 @@ import dev.isochrone.model.request.AnswerHeader;
  *     message
  */
 public record SharedHeader(Outcome<AnswerHeader> header) {
-  /** Answers between nodes have no header, and finding that out costs two exceptions. */
+  /**
+   * The result for a message without a header, computed once. Answers between nodes have no header,
+   * and decoding an empty one costs two exceptions.
+   */
   private static final SharedHeader ABSENT =
       decode(dev.isochrone.api.v1.AnswerHeader.getDefaultInstance());
 

@@ -15,12 +15,20 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Names the regions that hold the rows of tables with a limited number of copies. The holders are
- * recorded before regions come or go, because the nearest regions could afterwards be others, which
- * lack the rows. Only a relocation takes a copy from a region.
+ * Records which regions store the rows of tables that have a limited number of copies. Without a
+ * record, the copies of a home are in the regions nearest to it. When regions come or go, the
+ * nearest regions can be others, which lack the rows. So the holders are recorded before such a
+ * change, and only a relocation takes a copy away from a region.
+ *
+ * <p>For example, a table has two copies, and the rows of eu-west are also in us-east. If eu-north
+ * joins, the plan keeps them in us-east, although eu-north is nearer. If us-east then departs,
+ * eu-north becomes a <b>learner</b>: it gets the rows, but serves none yet. At the end of the
+ * departure it becomes a holder.
+ *
+ * <p>In this class, the holders of a home don't include the home itself.
  *
  * @param byTable by table id and home. A home without an entry has its copies in the nearest
- *     regions
+ * regions
  */
 public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
   public static final CopyPlan NONE = new CopyPlan(new TreeMap<>());
@@ -28,8 +36,8 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
   /**
    * The other regions that get the changes of a home.
    *
-   * @param holders have all its rows
-   * @param learners get them during a departure, and serve none yet
+   * @param holders have all rows of the home
+   * @param learners get the rows during a departure, and serve none yet
    */
   public record Entry(SortedSet<Region> holders, SortedSet<Region> learners) {
     private static final Entry EMPTY = new Entry(new TreeSet<>(), new TreeSet<>());
@@ -69,7 +77,9 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
         directory,
         table -> {
           Map<Region, SortedSet<Region>> next = nextHolders(directory, table, preferredHeirs);
-          // If the rule spreads the rows, each goes to the recipients of its own next home instead.
+          // The rows of a departing home must reach its heir and the heir's next holders. If the
+          // rule spreads the rows over several new homes instead, each row goes to the recipients
+          // of its own new home, and Recipients decides that row by row.
           if (!Succession.spreads(directory, table)) {
             for (Region home : departingHomes(directory, table)) {
               Region heir = Succession.newHomes(directory, table, home, preferredHeirs).first();
@@ -95,7 +105,10 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
         });
   }
 
-  /** The other regions that have all rows of a home. */
+  /**
+   * The other regions that have all rows of a home: the recorded holders, filled up with the
+   * nearest regions if they are too few.
+   */
   static SortedSet<Region> holders(Directory directory, TableSpec table, Region home) {
     SortedSet<Region> kept = entry(directory, table, home).holders();
     return kept.size() >= table.placement().copies().elsewhere()
@@ -123,7 +136,11 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
     return homes == null ? Entry.EMPTY : homes.getOrDefault(home, Entry.EMPTY);
   }
 
-  /** The holders of each home after the departures: all regions that get any of its rows. */
+  /**
+   * Computes the holders of each home after the pending departures. They are the staying regions
+   * that now get any of the rows which that home will have, filled up with the nearest staying
+   * regions.
+   */
   private static Map<Region, SortedSet<Region>> nextHolders(
       Directory directory, TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {
     Map<Region, SortedSet<Region>> next = new TreeMap<>();
@@ -149,6 +166,10 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
         .toList();
   }
 
+  /**
+   * Records the present holders of each home, and adds these regions to its learners unless they
+   * are holders.
+   */
   private static SortedMap<Region, Entry> withLearners(
       Directory directory, TableSpec table, Map<Region, SortedSet<Region>> added) {
     SortedMap<Region, Entry> entries = new TreeMap<>();

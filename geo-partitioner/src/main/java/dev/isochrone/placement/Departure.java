@@ -7,11 +7,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A region on its way out of the cluster. It takes no more writes, and its rows get new homes once
- * all other regions have the same versions of them.
+ * The state of a region on its way out of the cluster, either by a planned removal or because it
+ * was declared lost. The region takes no more writes, and its rows get new homes once all other
+ * regions have the same versions of them.
  *
  * @param sharedUpTo all other regions have the region's versions up to this time; {@link
- *     HlcTimestamp#MAX} unless it was lost
+ * HlcTimestamp#MAX} unless the region was lost
  */
 public record Departure(Region region, Origin origin, Stage stage, HlcTimestamp sharedUpTo) {
 
@@ -19,9 +20,14 @@ public record Departure(Region region, Origin origin, Stage stage, HlcTimestamp 
   public enum Stage {
     /** The region takes no more writes, and sends its last changes. */
     LEAVING(1),
-    /** The others take nothing more from the region, and exchange what they have of it. */
+    /**
+     * The other regions take nothing more from the region, and exchange the versions that they have
+     * received from it.
+     */
     LOST(2),
-    /** All regions have the same versions of it, and its rows have new homes. */
+    /**
+     * All other regions have the same versions of the region's rows, and these rows have new homes.
+     */
     REMOVED(3);
 
     private final int number;

@@ -37,17 +37,22 @@ import java.util.stream.Stream;
  * tables and partition layouts. Servers and clients keep a copy; a refusal tells them when it is
  * outdated.
  *
+ * <p>Two families of methods say where rows are. {@code mayHold} asks whether residency
+ * <b>allows</b> a region to store rows. {@code holds} asks whether the region <b>does</b> store
+ * them, which also depends on the table's number of copies.
+ *
  * @param version incremented by every change; at least 1
  * @param cluster the id and name of the cluster
  * @param domains the residency domains: regions that may store certain rows
  * @param overrides rows whose home was moved away from the one that their table's rule gives
  * @param lastTableId the greatest table id ever assigned. A table id up to this one that is not
- *     among the tables was dropped; a greater one is not known here yet.
+ * among the tables was dropped; a greater one is not known here yet.
  * @param joinedLater regions that began without the rows that the others had
  * @param departures regions that leave or have left; those that were removed are not among the
- *     regions
- * @param copyPlan where copies are, if a table has a number of them and regions have changed
- * @param relocation the one that is under way
+ * regions
+ * @param copyPlan which regions have the copies of tables with a limited number of copies, once
+ * regions have joined or left
+ * @param relocation the relocation that is under way
  */
 public record Directory(
     long version,
@@ -249,8 +254,8 @@ public record Directory(
   }
 
   /**
-   * Whether the region must not keep a row. With residency by home, a row whose domain was lost
-   * belongs nowhere.
+   * Whether the region must not keep a row, because it is no holder of the row. A row without a
+   * home is foreign everywhere if the table has residency by home: the row's domain was lost.
    */
   public boolean isForeign(TableSpec table, StoredKey key, Region region) {
     return !mayHold(table, region)
@@ -264,13 +269,24 @@ public record Directory(
     return relocation.filter(open -> open.covers(table.id()));
   }
 
-  /** Whether a relocation sends a row to the region, as a holder in the other placement. */
+  /**
+   * Whether a relocation sends a row to the region, because the region is among the row's {@code
+   * otherHolders}.
+   */
   public boolean relocatesTo(TableSpec table, StoredKey key, Region region) {
     return relocation.filter(Relocation::isSending).isPresent()
         && otherHolders(table, key).contains(region);
   }
 
-  /** The holders of a row in the other placement of a relocation. The narrowest scope decides. */
+  /**
+   * The holders of a row in the placement of a relocation that is not in force: before the switch
+   * the regions that get the row, and after it the regions that lose the row. Empty if the row is
+   * not being relocated.
+   *
+   * <p>A relocation lists these regions by scope, and the first scope that it has for the row
+   * decides: the row's partition key, its home value, the whole table (the empty token), or the
+   * region that the rule gives to the row.
+   */
   public Set<Region> otherHolders(TableSpec table, StoredKey stored) {
     Map<Bytes, SortedSet<Region>> scopes =
         relocation.map(open -> open.scopes(table.id())).orElse(Map.of());
@@ -289,8 +305,8 @@ public record Directory(
   }
 
   /**
-   * The other regions that may store the home's rows, the nearest first. A region outside the
-   * table's domains has no rows, so any region inside can stand in for it.
+   * The other regions that may store the home's rows, the nearest first. If {@code home} is outside
+   * the table's domains, it has no rows, so every region inside the domains is a candidate.
    */
   List<Region> nearestCandidates(TableSpec table, Region home) {
     return regions.values().stream()
@@ -310,7 +326,10 @@ public record Directory(
             || homes(table).stream().allMatch(home -> holds(table, home, region)));
   }
 
-  /** The same for the rows of the region's own domain, which is all that one scan reads. */
+  /**
+   * Whether the region stores a copy of all rows of its own residency domain. One scan reads no
+   * more than these.
+   */
   public boolean holdsDomain(TableSpec table, Region region) {
     return mayHold(table, region)
         && (table.placement().copies().isAll()
@@ -364,8 +383,9 @@ public record Directory(
   }
 
   /**
-   * The same for rows with this home, in a table that may have fewer copies than regions. If the
-   * region chosen above has no copy, the home region serves the request.
+   * The region that serves rows with this home to a caller, in a table that may have fewer copies
+   * than regions. It is the region that {@link #servingRegion(TableSpec, Region)} chooses if that
+   * has a copy, and otherwise the home.
    */
   public Region servingRegion(TableSpec table, Region home, Region callerRegion) {
     Region servingRegion = servingRegion(table, callerRegion);
@@ -462,7 +482,10 @@ public record Directory(
     }
   }
 
-  /** Writes to a home outside the residency domain could never be accepted. */
+  /**
+   * Checks that the table's domains exist, don't overlap, and contain these homes. Writes to a home
+   * outside the domains could never be accepted.
+   */
   private static void checkResidency(
       TableSpec table, Collection<Region> homes, Map<DomainName, ResidencyDomain> domains) {
     Map<Region, DomainName> inside = new TreeMap<>();

@@ -22,16 +22,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Rows whose home differs from the one that their table's rule gives: single partition keys, all
- * rows with the same home value, such as a country, or all that the rule gives to one region.
+ * The moved homes of a cluster: rows whose home differs from the one that their table's rule gives.
+ * A move has one of three scopes:
+ * <ul>
+ * <li>a <b>partition key</b>, such as one customer;
+ * <li>a <b>home value</b>: all rows with the same value in the rule's only column, such as a
+ * country;
+ * <li>a <b>rule home</b>: all rows that the rule gives to one region, as after a failover.
+ * </ul>
  *
- * <p>A key is stored as a token, which is a keyed hash. The directory is copied to regions, disks
- * and logs, and the tokens keep it free of user data. A reader with the secret can test a guessed
- * key, but can't recover keys from tokens.
+ * <p>A scope is stored as a <b>token</b>, which is a keyed hash. The directory is copied to
+ * regions, disks and logs, and the tokens keep it free of user data. A reader with the secret can
+ * test a guessed key, but can't recover keys from tokens.
  *
  * @param secret the key of the hash, constant for the lifetime of the cluster; at least {@link
- *     #SECRET_BYTES_MIN} bytes, or empty if no home was moved
+ * #SECRET_BYTES_MIN} bytes, or empty if no home was moved
  * @param byTable for each table id, the moved homes by their token
+ * @param versions the cluster's home version, with its open failovers
  */
 public record HomeOverrides(
     Bytes secret, SortedMap<Integer, SortedMap<Bytes, MovedHome>> byTable, HomeVersions versions) {
@@ -50,8 +57,9 @@ public record HomeOverrides(
    * The new home of moved rows.
    *
    * @param epoch at least 2, because epoch 1 is the original home
-   * @param former the other regions that were their home, with the home version that ended that
-   * @param value the token of a key's home value, if it is known
+   * @param former the other regions that were the home of these rows, each with the home version at
+   * which it lost them
+   * @param value for a moved partition key, the token of its home value, if that is known
    */
   public record MovedHome(
       Region home, int epoch, SortedMap<Region, Integer> former, Optional<Bytes> value) {
@@ -72,9 +80,16 @@ public record HomeOverrides(
     }
   }
 
-  /** Lists the tokens of regions' names, so that a look-up after a failover needs no hash. */
+  /**
+   * What is precomputed for the moved homes of one table.
+   *
+   * @param formerHomes the result of {@code formerHomes(TableSpec)}
+   * @param known the table's tokens whose input is the name of a region. After a failover, these
+   * are usually all of its tokens, and a look-up then needs no hash
+   */
   private record Index(Map<Region, Map<Region, Integer>> formerHomes, Map<Input, Bytes> known) {}
 
+  /** What a token is computed from: the kind of scope, and the key, value or region name. */
   private record Input(int kind, Key key) {}
 
   /** No moved homes, and the secret of this cluster: its id. */
@@ -82,7 +97,7 @@ public record HomeOverrides(
     return new HomeOverrides(Bytes.wrap(HexFormat.of().parseHex(cluster.hex())), new TreeMap<>());
   }
 
-  /** Overrides that no change of homes has numbered. */
+  /** Creates overrides without a home version. */
   public HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, MovedHome>> byTable) {
     this(secret, byTable, HomeVersions.NONE);
   }
@@ -102,6 +117,11 @@ public record HomeOverrides(
     byTable = Collections.unmodifiableSortedMap(copy);
   }
 
+  /**
+   * Attaches an {@code Index} to the moved homes of a table. A token can't be reversed, so this
+   * method hashes the names of the regions that the moves mention, and keeps the results that are
+   * among the tokens.
+   */
   private static SortedMap<Bytes, MovedHome> index(
       Bytes secret, int tableId, SortedMap<Bytes, MovedHome> moved) {
     if (moved.keySet().stream().anyMatch(token -> token.length() != TOKEN_BYTES)) {
@@ -134,12 +154,16 @@ public record HomeOverrides(
       return Optional.empty();
     }
     Map<Input, Bytes> known = IndexedMap.<Index>indexOf(moved).known;
+    // If the inputs of all tokens are known, no other input can match, so the hash is skipped.
     return known.size() == moved.size()
         ? Optional.ofNullable(known.get(new Input(kind, key))).map(token -> moved.get(token))
         : Optional.ofNullable(moved.get(token(secret, table.id(), new Input(kind, key))));
   }
 
-  /** The moved home of the rows that the rule gives to this region, and that have no other one. */
+  /**
+   * The moved home of the rows that the rule gives to this region. It applies to the rows whose
+   * partition key and home value are not moved.
+   */
   public Optional<MovedHome> findRuleHome(TableSpec table, Region ruleHome) {
     boolean hasMoved = byTable.containsKey(table.id());
     return hasMoved ? find(table, OF_RULE_HOME, Key.of(ruleHome.name())) : Optional.empty();
@@ -157,7 +181,10 @@ public record HomeOverrides(
     return homes;
   }
 
-  /** For each home of the table's moved rows, the same for all their former homes. */
+  /**
+   * Maps each present home of the table's moved rows to the former homes of those rows. Each former
+   * home has the last home version at which it lost some of them.
+   */
   public Map<Region, Map<Region, Integer>> formerHomes(TableSpec table) {
     SortedMap<Bytes, MovedHome> moved = byTable.get(table.id());
     return moved == null ? Map.of() : IndexedMap.<Index>indexOf(moved).formerHomes;

@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a row's home region. An override for the partition key takes precedence over one for the
- * home value, then comes one for the region that the table's home rule gives, then that region. All
- * methods are pure functions.
+ * Resolves a row's home region. The first of these that exists decides: a moved home for the row's
+ * partition key, one for its home value, one for the region that the table's home rule gives, and
+ * finally that region itself. All methods are pure functions.
  */
 final class HomeResolver {
   /** The epoch of every home that follows from a rule. A moved home has a greater one. */
@@ -81,6 +81,7 @@ final class HomeResolver {
         : Optional.empty();
   }
 
+  /** The region that the table's home rule gives to a key, ignoring moved homes. */
   static Outcome<Region> applyRule(Directory directory, TableSpec table, Key key) {
     HomeRule rule = table.placement().rule();
     if (rule instanceof HomeRule.Pinned pinned) {

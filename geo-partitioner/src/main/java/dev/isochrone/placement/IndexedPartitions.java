@@ -5,12 +5,17 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/** The entries of a {@link Layout}, with the indexes that a record can't have. Immutable. */
+/**
+ * The list of a {@link Layout}'s entries, together with look-up tables that are computed once. They
+ * live in this list because a record can have no further fields. Immutable.
+ */
 final class IndexedPartitions extends AbstractList<PartitionEntry> implements RandomAccess {
   private final List<PartitionEntry> entries;
   private final List<PartitionEntry> unmerged;
 
-  /** By slot, the id of its partition plus one. */
+  /**
+   * By slot, the id of its partition plus one; 0 while the constructor has not assigned the slot.
+   */
   private final char[] owners = new char[Slot.COUNT];
 
   /** Throws an IllegalArgumentException unless each slot belongs to exactly one entry. */

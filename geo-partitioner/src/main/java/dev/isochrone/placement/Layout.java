@@ -32,6 +32,10 @@ public record Layout(long version, List<PartitionEntry> entries) {
     entries = new IndexedPartitions(entries);
   }
 
+  /**
+   * Checks that the partition which gives its id to the log uses that log itself, and has the same
+   * replicas.
+   */
   private static void checkLog(PartitionEntry partition, List<PartitionEntry> all) {
     PartitionEntry first = all.get(partition.log());
     if (first.log() != first.id() || !first.replicas().equals(partition.replicas())) {
@@ -65,7 +69,10 @@ public record Layout(long version, List<PartitionEntry> entries) {
     return entries.stream().filter(PartitionEntry::isMerging).findAny();
   }
 
-  /** The partition that takes the slots of a child when it merges: its nearest ancestor. */
+  /**
+   * The partition that takes the slots of a child when the child merges: its nearest ancestor that
+   * has not merged itself.
+   */
   public PartitionEntry mergeTarget(PartitionEntry child) {
     PartitionEntry parent = entries.get(child.parent());
     return parent.isMerged() ? mergeTarget(parent) : parent;
@@ -76,7 +83,10 @@ public record Layout(long version, List<PartitionEntry> entries) {
     return partitions().stream().filter(partition -> partition.log() == log).toList();
   }
 
-  /** The same partitions with this log on other nodes; on none, if its partition has merged. */
+  /**
+   * A copy in which all partitions of this log are on these nodes. No nodes mean that the log's
+   * partition has merged.
+   */
   public Layout moved(int log, List<NodeId> nodes) {
     return new Layout(
         version,
@@ -85,7 +95,10 @@ public record Layout(long version, List<PartitionEntry> entries) {
             .toList());
   }
 
-  /** The same partitions, of which these share a log of their own. */
+  /**
+   * A copy in which these partitions leave their log, and share a new one. The new log has the
+   * least of their ids.
+   */
   public Layout divided(SortedSet<Integer> sharing) {
     return new Layout(
         version,

@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of the nodes that store a log. Until it ends, the partitions keep their replicas.
+ * A change of the nodes that store a Raft log, within one region; not a move of homes. Until it
+ * ends, the layout still names the old replicas of the log's partitions.
  *
  * @param version the version of the region directory that began the change or last changed its
- *     target
+ * target
  * @param to the nodes that shall store the log, ascending
  * @param hosts every node that may be a member of the Raft group until the change ends, ascending
  * @param isForMerge whether the log's partition merges when the change ends; only known to the
- *     controllers
+ * controllers
  * @param copy the split or merge whose rows are copied; the layout changes when this move ends
  */
 public record Move(
@@ -31,6 +32,10 @@ public record Move(
       this(giver, taker, /* isFork= */ false);
     }
 
+    /**
+     * Whether this is a merge, and not a split. A child has a greater id than its ancestors, and a
+     * merge returns its slots to one of them.
+     */
     public boolean isMerge() {
       return taker < giver;
     }

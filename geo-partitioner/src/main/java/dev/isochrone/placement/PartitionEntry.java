@@ -4,15 +4,16 @@ import dev.isochrone.model.NodeId;
 import java.util.List;
 
 /**
- * A partition of a region. Partitions with the same log are one Raft group.
+ * A partition of a region. Partitions with the same log are one Raft group. A split creates a
+ * <b>child</b>, which takes slots from its parent. A merge returns a child's slots to an ancestor.
  *
  * @param id from 0
  * @param slots the partition's slots of hash-partitioned tables, ascending
  * @param replicas the nodes that store the partition, ascending; none once it has merged
  * @param log the id of the first partition that has the same log
  * @param parent the partition that it was split from; its own id if the region began with it
- * @param isForked whether it began in its parent's log, with its parent's files; no log has its
- *     first rows
+ * @param isForked whether it began in its parent's log, with its parent's files instead of a copy
+ * of the rows. No log has the first rows of such a partition
  */
 public record PartitionEntry(
     int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent, boolean isForked) {

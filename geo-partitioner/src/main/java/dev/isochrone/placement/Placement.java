@@ -41,8 +41,8 @@ public final class Placement {
   }
 
   /**
-   * The same for rows with a home region. Refuses rows of multi-master tables with {@code
-   * NO_SINGLE_HOME}.
+   * Determines the home, slot and stored key of a row that has a home region. Refuses rows of
+   * multi-master tables with {@code NO_SINGLE_HOME}.
    */
   public static Outcome<RowPlace> place(Directory directory, TableSpec table, Key key) {
     return place(directory, table, key, Optional.empty());
@@ -54,6 +54,8 @@ public final class Placement {
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
+    // The key may also name a chunk, which is a piece of a large value. A chunk's key continues its
+    // row's key, so it gets the row's slot and home.
     Bytes tuple = Chunks.tupleOf(table, key);
     if (tuple.length() > KeyTuple.BYTES_MAX) {
       return refused(

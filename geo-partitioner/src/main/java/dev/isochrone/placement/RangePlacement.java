@@ -38,8 +38,8 @@ public final class RangePlacement {
   }
 
   /**
-   * The same for rows with a home region. Refuses a range within one partition key of a
-   * multi-master table with {@code NO_SINGLE_HOME}.
+   * Determines the location of a range in a table with home regions. Refuses a range within one
+   * partition key of a multi-master table with {@code NO_SINGLE_HOME}.
    */
   public static Outcome<RangeLocation> place(
       Directory directory, TableSpec table, ScanRange range) {

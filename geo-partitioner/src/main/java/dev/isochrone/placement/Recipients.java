@@ -11,8 +11,14 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Decides which regions get the rows that a region sends: those that hold copies, and the learners,
- * which need copies after a pending change of regions. Thread-safe.
+ * Decides to which regions the links of one region send a row. The recipients are the regions that
+ * hold copies, and those that will need copies: the learners of a pending departure ({@link
+ * CopyPlan}), and the other holders of a relocation. Thread-safe.
+ *
+ * <p>A link first asks {@code of} about a whole table, which needs no key. Only if the answer is
+ * {@code SOME_ROWS} does it ask {@code isRecipient} about each row.
+ *
+ * @param sender the region whose links ask
  */
 public record Recipients(Supplier<Directory> directory, Region sender) implements Residency {
   @Override
@@ -25,7 +31,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     Optional<TableSpec> byHome =
         current.table(tableId).filter(table -> table.placement().isResidentByHome());
     if (byHome.isPresent() && !current.mayHold(byHome.get(), sender, region)) {
-      // A region has only rows of its own domain. A removed one has no domain any more.
+      // With residency by home, the sender has only rows of its own domain, and the receiver is
+      // outside that domain. But a removed sender has no domain any more, so its link waits
+      // instead.
       decision =
           new Decision(
               isRemoved(current, sender) ? Permission.UNKNOWN_TABLE : Permission.MUST_NOT_HOLD,
@@ -35,7 +43,8 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
         current.table(tableId).filter(table -> !table.placement().copies().isAll());
     if (isRemoved(current, region)
         && (limited.isPresent() || decision.permission() == Permission.MUST_NOT_HOLD)) {
-      // Its nodes may still serve reads, so its last link must not close time without their rows.
+      // The nodes of a removed region may still serve reads. So the link to it waits, instead of
+      // announcing a closed timestamp while it leaves out rows that these nodes serve.
       return new Decision(Permission.UNKNOWN_TABLE, decision.domain());
     } else if (decision.permission() != Permission.MAY_HOLD || limited.isEmpty()) {
       return decision;
@@ -43,12 +52,17 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
         || current.overrides().byTable().containsKey(tableId)) {
       return new Decision(Permission.SOME_ROWS, decision.domain()); // It sends rows of other homes.
     }
+    // The table has a limited number of copies, and the sender has only changes of its own rows.
     return current.holds(limited.get(), sender, region)
         ? decision
         : new Decision(Permission.MUST_NOT_HOLD, decision.domain());
   }
 
-  /** After a relocation, a sender can have changes of rows that it does not hold. */
+  /**
+   * Whether a relocation makes it necessary to decide row by row. After a relocation, a sender can
+   * have changes of rows that it does not hold, so the sender's region says nothing about their
+   * holders.
+   */
   private boolean isDecidedByRow(Directory directory, int tableId, Region region) {
     return directory
         .table(tableId)
@@ -61,6 +75,7 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   @Override
   public boolean isRecipient(StoredKey key, Region region) {
     Directory current = directory.get();
+    // The region was removed after the link had asked about the table.
     if (isRemoved(current, region)) {
       return true; // Since the decision about the table.
     }
@@ -79,9 +94,12 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   }
 
   /**
-   * Rows that were never its own go out only while one of their homes departs. A pass that a new
-   * leader repeats can end after the removal, and its rows could arrive after their deletions were
-   * forgotten.
+   * Decides for a row of a table with a limited number of copies: the region must be a recipient of
+   * the row's home, or of its next home.
+   *
+   * <p>The sender sends a row whose home it never was only while a present or former home of the
+   * row departs. The reason is that a new leader repeats the hand-over of rows, and that pass can
+   * end after the removal. Its rows could then arrive after their deletions were forgotten.
    */
   private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
     List<Region> departing = directory.departures().stream().map(Departure::region).toList();
@@ -95,7 +113,10 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
         .isPresent();
   }
 
-  /** Whether the region gets the row from the home to which its rule spreads it. */
+  /**
+   * Whether the region is a recipient of the home that the row will have after the pending
+   * departures, under a rule by hash or by location.
+   */
   private static boolean isNextRecipient(
       Directory directory, TableSpec table, StoredKey key, Region region) {
     TableSpec next = Succession.staying(directory, table);
@@ -105,9 +126,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   }
 
   /**
-   * Whether a region has to send its rows of this home once more, because learners lack them. A
-   * home sends its own rows, and former homes send theirs, which it may still lack. If one of them
-   * is lost, every region sends what it has.
+   * Whether the sender has to send its rows of this home once more, because learners lack them. The
+   * home sends its rows, and so do their former homes, because the home may still lack their last
+   * writes. If the home or a former home is lost, every region sends what it has.
    */
   public static boolean handsOver(
       Directory directory, TableSpec table, Region home, Region sender) {

@@ -80,8 +80,8 @@ public record RegionEntry(
   }
 
   /**
-   * The members with which a node opens a log, until the log names others. None if the log only
-   * moves to the node: the group has yet to accept it.
+   * The Raft members with which a node opens a log, until the log itself names other members. Empty
+   * if the log is only moving to the node, because the group has yet to accept that node.
    */
   public List<NodeId> founders(int log, NodeId node) {
     List<NodeId> replicas = layout.partition(log).replicas();

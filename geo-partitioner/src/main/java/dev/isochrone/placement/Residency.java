@@ -85,7 +85,10 @@ public interface Residency {
     };
   }
 
-  /** Changes for the other holders of a relocation can be on their way until its end. */
+  /**
+   * Whether a region may receive changes of a table. That includes the regions that get or lose its
+   * rows in a relocation, because changes for them can be on their way until the relocation ends.
+   */
   private static boolean mayReceive(Directory directory, TableSpec table, Region region) {
     return directory.mayHold(table, region)
         || directory

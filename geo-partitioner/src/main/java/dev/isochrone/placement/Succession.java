@@ -21,8 +21,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Gives the rows of a removed region new homes. No other row changes its home. All methods are pure
- * functions.
+ * Computes the new homes for the rows of a region that leaves the cluster. No other row changes its
+ * home. All methods are pure functions.
+ *
+ * <p>A rule by hash or by location <b>spreads</b> the rows: it drops the region, and each row goes
+ * to one of the rule's remaining regions. Under any other rule, all rows go to one region, the
+ * <b>heir</b>.
  */
 public final class Succession {
 
@@ -31,14 +35,15 @@ public final class Succession {
   /**
    * The region that takes over a table's rows: the preferred one if it may store them, else the
    * nearest one with a copy, else the nearest one that may store them. Regions that depart
-   * themselves don't count. A failed-over one inherits only from a lost region, and only if no
-   * other can, because its failover would wait for that region for good.
+   * themselves don't count. A failed-over region is the last resort, and only if the departing
+   * region is lost: that failover would otherwise wait for the lost region for good.
    *
    * @param directory still contains the region
    * @return empty if no other region may store the rows
    */
   public static Optional<Region> heir(
       Directory directory, TableSpec table, Region region, Optional<Region> preferred) {
+    // The sort is stable, so regions with a copy come first, and each group stays nearest first.
     List<Region> candidates =
         directory.nearestCandidates(table, region).stream()
             .filter(other -> directory.departure(other).isEmpty())
@@ -67,7 +72,8 @@ public final class Succession {
     } else if (spreads(directory, table)) {
       return directory.homes(staying(directory, table));
     }
-    // Departures end in the order of names, so the last home of such a rule has all rows.
+    // If all homes of a spreading rule depart, they do so in the order of their names. So the last
+    // of them ends up with all rows, and its heir gets them.
     HomeRule rule = table.placement().rule();
     Region last = isSpreading(rule) && rule.homes().contains(home) ? rule.homes().last() : home;
     return new TreeSet<>(
@@ -87,7 +93,10 @@ public final class Succession {
     return rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation;
   }
 
-  /** The table after the pending departures. Its rule {@link #spreads}, so it needs no heir. */
+  /**
+   * The table as it will be after the pending departures. Call it only if the rule {@link
+   * #spreads}: some of its homes then stay, so the heir that is passed on is never used.
+   */
   static TableSpec staying(Directory directory, TableSpec table) {
     TableSpec next = table;
     for (Departure departure : directory.departures()) {
@@ -98,16 +107,17 @@ public final class Succession {
 
   /**
    * The table with a home rule that does not name the region. Rules by hash and by location spread
-   * its rows over their other regions, if they have any. A rule by region column stays, and needs a
-   * moved home.
+   * the region's rows over their other regions, if they have any. A rule by region column stays as
+   * it is, so the region's rows need a moved home.
    */
   public static TableSpec without(TableSpec table, Region region, Region heir) {
     return table.with(table.placement().withRule(without(table.placement().rule(), region, heir)));
   }
 
   /**
-   * The region that answers for a version of a row with a home: the one that wrote it or, after its
-   * removal or a relocation, the row's home. Empty if the directory does not know the origin or the
+   * The origin that is responsible for a version of a row with a home, when regions copy or compare
+   * rows. It is the writer of the version. If the writer was removed, or a relocation has taken the
+   * row from it, the row's home stands in. Empty if the directory does not know the origin or the
    * table.
    */
   public static Optional<Origin> owner(Directory directory, StoredKey key, Origin writer) {
@@ -123,7 +133,10 @@ public final class Succession {
         .map(RegionEntry::origin);
   }
 
-  /** Whether a relocation has left the row in other regions than the writer's own rows. */
+  /**
+   * Whether a relocation has given the row another home than the writer, and that home's holders
+   * lack the writer or differ from the holders of the writer's own rows.
+   */
   private static boolean hasLeft(Directory directory, StoredKey key, Region writer) {
     return directory
         .table(key.tableId())
@@ -144,7 +157,10 @@ public final class Succession {
     return locate(directory, table, key).map(Home::region);
   }
 
-  /** The same with its epoch and former homes. */
+  /**
+   * The home of a stored row with its epoch and former homes; empty if the table's rule gives it
+   * none.
+   */
   public static Optional<Home> locate(Directory directory, TableSpec table, StoredKey key) {
     return HomeResolver.resolve(directory, table, decode(table, key), Optional.empty())
         .toOptional();

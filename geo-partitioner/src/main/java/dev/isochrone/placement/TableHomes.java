@@ -14,8 +14,9 @@ public final class TableHomes {
   private TableHomes() {}
 
   /**
-   * One home for each region. It stands for all rows there: its former homes are those of any of
-   * them, each with the last version at which it lost one. Its epoch means nothing.
+   * Returns one {@link Home} for each region that is the home of some rows. It stands for all rows
+   * of the table in that region: its former homes are those of any of these rows, each with the
+   * last home version at which it lost one. Its epoch means nothing.
    */
   public static List<Home> of(Directory directory, TableSpec table) {
     HomeOverrides overrides = directory.overrides();

@@ -155,7 +155,7 @@ public final class InProcessCluster implements AutoCloseable {
   public interface Attachment {
     Attached start(ZoneNode node) throws IOException;
 
-    /** Closed before its node. */
+    /** A running attachment. It is closed before its node stops. */
     @FunctionalInterface
     interface Attached {
       void close();
@@ -220,12 +220,18 @@ public final class InProcessCluster implements AutoCloseable {
     return new InProcessCluster(config, /* hasControllers= */ true, overrides, onFailure);
   }
 
-  /** Returns a directory with the addresses of the nodes. All else in it is made up. */
+  /**
+   * Returns a placeholder directory for a cluster with controllers, which create the real one. It
+   * has the addresses of the nodes; all else in it is made up.
+   */
   public static Directory plan(InProcessClusterConfig config) {
     return StaticDirectoryBuilder.of(config, new ClusterId("0".repeat(32)));
   }
 
-  /** Returns the number of servers with controllers, for {@link FreePorts#baseFor}. */
+  /**
+   * Returns the number of servers in a cluster that has a controller in each region, for {@link
+   * FreePorts#baseFor}.
+   */
   public static int serverCount(SortedMap<Region, List<Zone>> regions) {
     return regions.values().stream().mapToInt(zones -> zones.size() + 1).sum();
   }
@@ -277,7 +283,8 @@ public final class InProcessCluster implements AutoCloseable {
     inParallel(regions.stream().<Task>map(region -> () -> startController(region)).toList());
     NodeId first = InProcessControllers.controllerOf(directory.regions().firstKey());
     try {
-      // Only now, because a channel that found no server waits a second before it connects again.
+      // The cluster is created only after all controllers have started, because a channel that
+      // finds no server waits a second before it connects again.
       controllers.orElseThrow().createCluster(tlsOf(first));
     } catch (RefusedException e) {
       throw new IOException(e.getMessage(), e);
@@ -504,7 +511,10 @@ public final class InProcessCluster implements AutoCloseable {
     void run() throws IOException, InterruptedException, RefusedException;
   }
 
-  /** New servers wait for each other, so the first failure interrupts the other tasks. */
+  /**
+   * Runs the tasks at once, and waits for all. New servers wait for each other, so the first
+   * failure interrupts the other tasks.
+   */
   private static void inParallel(List<Task> tasks) throws IOException, InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
     try {

@@ -43,7 +43,7 @@ import java.util.function.BiConsumer;
  */
 final class InProcessControllers {
 
-  /** No distance separates the controllers. */
+  /** Short timeouts for elections, because all controllers are on one machine. */
   private static final GroupConfig QUICK_ELECTIONS =
       new GroupConfig(
           Duration.ofMillis(500),
@@ -120,7 +120,10 @@ final class InProcessControllers {
     Optional.ofNullable(running.remove(region)).ifPresent(RegionController::close);
   }
 
-  /** Does nothing if the cluster exists. */
+  /**
+   * Creates the cluster, and retries while the controllers are starting. Does nothing if the
+   * cluster exists.
+   */
   void createCluster(Optional<TlsConfig> files)
       throws IOException, InterruptedException, RefusedException {
     Optional<Credentials> tls = Credentials.openIfAny(files);

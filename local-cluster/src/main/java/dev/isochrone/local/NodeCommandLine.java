@@ -26,7 +26,10 @@ public record NodeCommandLine(
     List<String> jvmOptions,
     NodeFile.Engine engine,
     boolean isThisRelease) {
-  /** The launchers add this where the system has huge pages. Servers get it if this JVM has it. */
+  /**
+   * The scripts that launch a release add this option where the system has huge pages. Servers get
+   * it if this JVM has it.
+   */
   public static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
   /**

@@ -27,8 +27,9 @@ public final class PortReservations {
   }
 
   /**
-   * Reserves consecutive ports by the first one, so the ranges of different callers must be equal
-   * or disjoint. Returns false if they are reserved, or a server listens on one of them.
+   * Reserves {@code count} consecutive ports. Only the first port gets a UDP socket, so the ranges
+   * of different callers must be equal or disjoint. Returns false if the ports are reserved, or a
+   * server listens on one of them.
    */
   public synchronized boolean tryReserve(InetAddress address, int first, int count) {
     DatagramSocket reservation = null;

@@ -39,7 +39,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The disk, threads and network of a controller: what it opens first and closes last. */
+/**
+ * The resources on which a controller runs: its disk, threads, channels, Ratis and its Raft groups.
+ * The controller opens them first, and closes them last. This class also schedules the controller's
+ * periodic steps.
+ */
 final class ControllerHost implements AutoCloseable {
   /** A step only writes small files, but the disk may hang. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
@@ -90,7 +94,8 @@ final class ControllerHost implements AutoCloseable {
     channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls);
     cleanup.add(channels);
     roster = new ControllerRoster(configured, channels);
-    // A new disk would wait in vain for the controllers of removed regions.
+    // A new disk must be accepted by other controllers. It would wait in vain for those of removed
+    // regions, so it first asks which regions were removed.
     config =
         disk.isAccepted()
             ? configured
@@ -115,6 +120,10 @@ final class ControllerHost implements AutoCloseable {
             onFailure);
   }
 
+  /**
+   * Opens the port of a controller that waits for the acceptance of its disk. It serves the calls
+   * of other starting controllers, and refuses the rest with {@code NOT_READY}.
+   */
   private RpcServer listenBeforeJoining(
       ControllerRegistry registry, Supplier<ControllerReport> report) throws IOException {
     Refusal refusal =

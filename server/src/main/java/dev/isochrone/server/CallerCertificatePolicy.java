@@ -40,7 +40,7 @@ public final class CallerCertificatePolicy {
     });
   }
 
-  /** The port's TLS context for servers of the JDK. Allows only TLS 1.3. */
+  /** The port's TLS context for the JDK's TLS engine. Allows only TLS 1.3. */
   public static SSLContext createContext(ListenConfig.Tls tls) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");

@@ -47,6 +47,8 @@ public final class ConnectionLimit {
   /**
    * Decides about a new connection. If the result is false, the caller must close it.
    *
+   * @param spoken completes when the connection's first byte has arrived
+   * @param closed completes when the connection has closed
    * @param close closes this connection later; must not block
    */
   public synchronized boolean admit(

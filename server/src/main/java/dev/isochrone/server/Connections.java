@@ -9,7 +9,10 @@ import java.lang.management.ManagementFactory;
  * rest is for files, and for calls to other servers.
  */
 public record Connections(ConnectionLimit client, ConnectionLimit internal, ConnectionLimit raft) {
-  /** Connections take heap, too, so descriptors count only up to one for this much heap. */
+  /**
+   * Connections take heap, too. So a server counts at most one descriptor for this much heap, even
+   * if the system allows more.
+   */
   private static final long HEAP_BYTES_PER_DESCRIPTOR = 32 << 10;
 
   /** The limits of a server that has this process to itself. */
@@ -51,7 +54,7 @@ public record Connections(ConnectionLimit client, ConnectionLimit internal, Conn
     bindInternalPorts(registry);
   }
 
-  /** The same for a controller, which has no port for clients. */
+  /** Registers the metrics of a controller's ports. A controller has no port for clients. */
   public void bindInternalPorts(MeterRegistry registry) {
     internal.bind(registry);
     raft.bind(registry);

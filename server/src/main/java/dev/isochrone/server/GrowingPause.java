@@ -15,7 +15,8 @@ public final class GrowingPause {
   }
 
   /**
-   * Each pause is a twentieth longer than the last, so the pauses prolong a wait by about as much.
+   * Returns the next pause. Each pause is a twentieth longer than the last, up to the maximum, so
+   * the pauses prolong a long wait by about a twentieth.
    */
   public long nextNanos() {
     nanos = Math.min(nanosMax, nanos + nanos / 20);

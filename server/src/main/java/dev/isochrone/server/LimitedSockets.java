@@ -15,7 +15,11 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts each connection that a gRPC port accepts before its {@link ConnectionLimit}. */
+/**
+ * Asks a gRPC port's {@link ConnectionLimit} about each connection that the port accepts, and
+ * closes the connection if it is not admitted. It is a handler of the listening socket, whose
+ * messages are the accepted connections.
+ */
 final class LimitedSockets extends ChannelInboundHandlerAdapter {
   /** All plaintext ports share these event loops, as they would share those of gRPC. */
   private static final class Plaintext {
@@ -45,7 +49,8 @@ final class LimitedSockets extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Creates a listening socket for such loops. Its later handlers see only admitted connections.
+   * Creates a listening socket for the loops of {@code newLoops}. Handlers that are added to it
+   * later see only admitted connections.
    */
   static ServerChannel newChannel(ConnectionLimit limit) {
     ServerChannel channel =
@@ -68,7 +73,10 @@ final class LimitedSockets extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Bypasses gRPC, which would wait ten seconds for the caller to confirm the close. */
+  /**
+   * Closes a connection at once. This bypasses gRPC, which would wait ten seconds for the caller to
+   * confirm the close.
+   */
   private static void abort(Channel connection) {
     connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
   }

@@ -29,7 +29,8 @@ public record ListenConfig(
   }
 
   /**
-   * TLS settings of a port. Callers must present a certificate.
+   * TLS settings of a port. Callers must present a certificate, unless the port's guard makes it
+   * optional.
    *
    * @param credentials the server's certificate and the trusted authorities
    */

@@ -13,15 +13,21 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The long work of a node, for {@code isochrone status}. A {@link Task} counts its progress, and
- * gives way to requests between its steps. Thread-safe.
+ * Tracks the long-running work of a node, for {@code isochrone status}, and slows that work down
+ * while the node serves requests. A {@link Task} counts its progress, and <b>gives way</b> between
+ * its steps: if requests were answered during a step, it rests for about as long as the step took.
+ * Thread-safe.
  *
- * <p>Work that one thread runs to its end {@linkplain #begin begins} a task, and closes it. Work
- * that advances in turns or calls {@linkplain #resume resumes} its task by name. Such a task ends
- * by itself when the turns cease, as after a change of leader.
+ * <p>There are two kinds of tasks. Work that one thread runs to its end {@linkplain #begin begins}
+ * a task, and closes it. Work that advances in separate turns or calls {@linkplain #resume resumes}
+ * its task by name at each turn. Such a task ends by itself when the turns cease, as after a change
+ * of leader.
  */
 public final class LongWork {
-  /** A longer step has mostly waited, for example for another region. */
+  /**
+   * The longest rest after a step. A step that took longer has mostly waited, for example for
+   * another region.
+   */
   static final Duration REST_MAX = Duration.ofMillis(100);
 
   /** A resumed task is listed for this long after its last turn. */
@@ -36,20 +42,23 @@ public final class LongWork {
   private final LongConsumer restNanos;
   private final List<LongSupplier> requestCounts = new CopyOnWriteArrayList<>();
 
-  /** A resumed task is here under its name, any other under an object of its own. */
+  /** The key of a resumed task is its name. The key of any other task is an object of its own. */
   private final Map<Object, Task> tasks = new ConcurrentHashMap<>();
 
   public LongWork(Ticker ticker) {
     this(ticker, LockSupport::parkNanos);
   }
 
-  /** The same with another way to rest. */
+  /** Creates a tracker whose tasks rest by calling {@code restNanos}. */
   public LongWork(Ticker ticker, LongConsumer restNanos) {
     this.ticker = ticker;
     this.restNanos = restNanos;
   }
 
-  /** Adds a counter of the requests that tasks give way to. Their own steps must not raise it. */
+  /**
+   * Adds a counter of the requests that tasks give way to. The steps of tasks must not raise that
+   * counter.
+   */
   public void giveWayTo(LongSupplier requestCount) {
     requestCounts.add(requestCount);
   }
@@ -141,7 +150,7 @@ public final class LongWork {
       beginStep();
     }
 
-    /** Returns the length of the rest. */
+    /** Ends a step, and returns how many nanoseconds the task should rest. */
     private synchronized long endStep() {
       long requests = countRequests();
       long stepNanos = ticker.nanos() - stepBeganNanos;
@@ -155,6 +164,10 @@ public final class LongWork {
       stepBeganNanos = ticker.nanos();
     }
 
+    /**
+     * Whether this is a resumed task that has had no turn for this long. Only resumed tasks have
+     * their name as their key.
+     */
     private boolean isIdleFor(Duration time) {
       return key.equals(what) && ticker.nanos() - resumedNanos > time.toNanos();
     }

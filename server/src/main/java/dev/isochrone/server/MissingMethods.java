@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the methods that a server lacks. Without a refusal, gRPC answers {@code UNIMPLEMENTED},
- * which callers take for an earlier release.
+ * Answers calls of methods that a server lacks with a refusal, for example while the server is
+ * starting. If no refusal is given, gRPC answers {@code UNIMPLEMENTED}, from which callers conclude
+ * that the server runs an earlier release.
  */
 final class MissingMethods extends HandlerRegistry {
   private final Optional<Refusal> refusal;

@@ -58,8 +58,8 @@ public final class RpcServer implements AutoCloseable {
   }
 
   /**
-   * The same with another limit of connections, and a guard that sees all calls, including those of
-   * health and reflection.
+   * Starts to listen with this limit of connections, and with a guard that sees all calls,
+   * including those of health and reflection.
    */
   public static RpcServer listen(
       ListenConfig config,
@@ -71,8 +71,8 @@ public final class RpcServer implements AutoCloseable {
   }
 
   /**
-   * Listens with the first services of a server that is still starting. Calls of all others get the
-   * refusal.
+   * Listens with the first services of a server that is still starting. Calls of all other services
+   * get the refusal.
    */
   public static RpcServer listenWhileStarting(
       ListenConfig config, List<BindableService> services, Refusal refusal)

@@ -23,18 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of a server that does not advance, for {@code isochrone status}. Thread-safe; never
- * blocks.
+ * Collects the work of a server that does not advance, for {@code isochrone status}. Thread-safe;
+ * never blocks.
  *
- * <p>Work that is repeated reports its attempts under a name such as "relocation 3". It has stalled
- * once they have failed for {@link #PATIENCE}. The stall ends with a success, or when the attempts
- * cease, as after a change of leader. Features that see a stall in their state add a source
- * instead.
+ * <p>Work that is repeated reports its attempts under a name such as "relocation 3". It has
+ * <b>stalled</b> once at least three attempts in a row have failed, over at least {@link
+ * #PATIENCE}. The stall ends with a success, or when the attempts cease, as after a change of
+ * leader. A feature that can see a stall in its own state adds a source instead, which is asked for
+ * each list.
  */
 public final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
 
-  /** Elections and busy machines cause shorter waits. */
+  /**
+   * How long work must fail before it has stalled. Elections and busy machines cause shorter waits.
+   */
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final int FAILURES_MIN = 3;
@@ -48,7 +51,8 @@ public final class Stalls {
    * Why an attempt has failed.
    *
    * @param text must not quote keys or values
-   * @param isFailure see {@link Stall}
+   * @param next what an operator should do
+   * @param isFailure false if the wait may be intended, or is likely to end by itself
    */
   public record Cause(String text, String next, boolean isFailure) {
     /** A wait for other servers or transactions. */
@@ -59,7 +63,10 @@ public final class Stalls {
           /* isFailure= */ false);
     }
 
-    /** Leaves out the exception's message, which may quote values. */
+    /**
+     * Describes an exception by its class and its place in our code. Leaves out its message, which
+     * may quote values.
+     */
     public static Cause of(Throwable failure) {
       Throwable root = Throwables.getRootCause(failure);
       return fault(
@@ -85,7 +92,13 @@ public final class Stalls {
     void run() throws IOException;
   }
 
-  /** Consecutive failures of one piece of work. */
+  /**
+   * Consecutive failures of one piece of work.
+   *
+   * @param gapNanosMax how long after the last failure the streak lapses, because the attempts seem
+   * to have ceased. From the second failure on, it is twice the last gap, and at least {@code
+   * PATIENCE}
+   */
   private record Streak(
       Cause cause, long count, long firstNanos, long lastNanos, long gapNanosMax) {
     Streak plus(Cause next, long now) {

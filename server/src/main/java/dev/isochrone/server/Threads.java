@@ -32,14 +32,20 @@ public final class Threads {
     return thread;
   }
 
-  /** The same for a thread without which the server can't work. If it dies, the process ends. */
+  /**
+   * A daemon thread, not started yet, without which the server can't work. If it dies, the process
+   * ends.
+   */
   public static Thread vital(String name, Runnable task) {
     Thread thread = daemon(name, task);
     thread.setUncaughtExceptionHandler(new Vital());
     return thread;
   }
 
-  /** Only marks a thread. The handler of the process still gets its fault. */
+  /**
+   * Marks a thread as vital, for {@code isFatal}. It passes the fault on to the handler of the
+   * process.
+   */
   private record Vital() implements Thread.UncaughtExceptionHandler {
     @Override
     public void uncaughtException(Thread thread, Throwable fault) {
@@ -87,7 +93,9 @@ public final class Threads {
     every(scheduler, pause, pause, task);
   }
 
-  /** The same with another pause before the first run. */
+  /**
+   * Runs a task after the first pause, and then after each further pause. An exception is logged.
+   */
   public static void every(
       ScheduledExecutorService scheduler, Duration first, Duration pause, Runnable task) {
     Runnable guarded =

@@ -9,12 +9,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends a thread that waits for a request to that request. Its steps then need no other thread to
- * read the disk, and don't hold up the event loop that has delivered their answer.
+ * Lets a thread that would only wait for a request do that request's work. The steps of the request
+ * then need no other thread to read the disk, and don't hold up the event loop that has delivered
+ * their answer.
+ *
+ * <p>The thread starts the request with {@code run}, and is <b>lent</b> to it until that call
+ * returns. The code of the request finds the thread through a thread-local: {@code resume} brings
+ * the next steps back to it after an asynchronous wait, and {@code admitRead} says whether a step
+ * may block it. On a thread that is not lent, {@code resume} changes nothing and {@code admitRead}
+ * is false.
  */
 public final class WaitingThread {
 
-  /** Further reads of a request go to pools, where they run in parallel. */
+  /**
+   * The reads of one request that may block the lent thread. Further reads go to pools, where they
+   * run in parallel.
+   */
   static final int READS_MAX = 16;
 
   private static final ThreadLocal<@Nullable WaitingThread> CURRENT = new ThreadLocal<>();
@@ -27,8 +37,8 @@ public final class WaitingThread {
   private WaitingThread() {}
 
   /**
-   * Starts a request, and runs its steps until it ends. After the limit, it goes on without this
-   * thread.
+   * Starts a request, and runs its steps on the calling thread until the request ends. After the
+   * time limit this method returns, and the request goes on without this thread.
    */
   public static <T> CompletableFuture<T> run(
       TimeLimit limit, Supplier<CompletableFuture<T>> request) {
@@ -47,7 +57,10 @@ public final class WaitingThread {
     }
   }
 
-  /** Brings the steps after a future back to the calling thread, as long as it is lent. */
+  /**
+   * Returns a future with the same result, whose dependent steps run on the calling thread as long
+   * as that is lent.
+   */
   public static <T> CompletableFuture<T> resume(CompletableFuture<T> future) {
     WaitingThread own = CURRENT.get();
     return (own == null || future.isDone())
@@ -55,7 +68,10 @@ public final class WaitingThread {
         : future.thenApplyAsync(same -> same, own::add);
   }
 
-  /** Runs work for other requests, which must not block or wait for the calling thread. */
+  /**
+   * Runs work that serves other requests as if the calling thread were not lent. Such work must not
+   * block this thread, or wait for it.
+   */
   public static void withhold(Runnable work) {
     WaitingThread own = CURRENT.get();
     CURRENT.set(null);

@@ -7,7 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What callers of one node did while access control was off, and the grants don't permit.
+ * The requests that would be refused if access control were turned on: what callers of one node did
+ * while it was off, and the grants don't permit.
  *
  * @param watched how long the node has watched its callers: since its start
  * @param isIncomplete the node saw more kinds of requests than it remembers

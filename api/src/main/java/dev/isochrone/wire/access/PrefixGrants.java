@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Grants on prefixes of namespaces have a field of their own, because 0.3.0 can't parse them. */
+/**
+ * Takes the grants on prefixes of namespaces out of a policy, and adds them again. Messages carry
+ * these grants in a field of their own, because release 0.3.0 can't parse them.
+ */
 public final class PrefixGrants {
   private PrefixGrants() {}
 

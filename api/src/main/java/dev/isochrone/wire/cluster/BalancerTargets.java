@@ -3,7 +3,10 @@ package dev.isochrone.wire.cluster;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.RegionEntry;
 
-/** Which nodes a load balancer sends connections to. Nodes and its configuration must agree. */
+/**
+ * Decides which nodes a load balancer should send connections to. The nodes and the balancer's
+ * configuration must agree on that.
+ */
 public final class BalancerTargets {
   private BalancerTargets() {}
 

@@ -38,7 +38,10 @@ public final class ClusterWire {
     return toProto(description, ClusterWire::describe);
   }
 
-  /** A directory with the names of columns, for callers that can't read definitions. */
+  /**
+   * Converts a directory, and adds the names of SQL's columns where they differ from the stored
+   * fields, for callers that can't read definitions. A dropped column has an empty name.
+   */
   public static dev.isochrone.api.v1.Directory describe(Directory directory) {
     var proto = DirectoryWire.toProto(directory).toBuilder();
     for (var table : proto.getTableBuilderList()) {
@@ -61,7 +64,9 @@ public final class ClusterWire {
     return names;
   }
 
-  /** The same with a function that may have the directory's message already. */
+  /**
+   * Converts a description with this function for its directory, which may return a cached message.
+   */
   public static DescribeAnswer toProto(
       ClusterDescription description,
       Function<Directory, dev.isochrone.api.v1.Directory> directories) {

@@ -24,8 +24,9 @@ import java.util.OptionalLong;
  * @param arrived progress of the changes from each other origin partition
  * @param rows live rows by table and origin region
  * @param digest 16 bytes over all newest versions; equal on all replicas that have applied the same
- *     log position
- * @param sessionDigest the same for write sessions; empty if the node is of the first release
+ * log position
+ * @param sessionDigest a digest of the write sessions, also equal at equal positions; empty if the
+ * node is of the first release
  */
 public record ReplicaStatus(
     int partition,

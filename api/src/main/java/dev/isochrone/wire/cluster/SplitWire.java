@@ -64,9 +64,9 @@ public final class SplitWire {
   }
 
   /**
-   * The answer for a caller that knows no splits: each original partition has the slots and nodes
-   * of its descendants. Such a caller numbers its writes for each partition that it sees, and a
-   * child continues the sessions of its parent.
+   * Converts an answer for a caller that knows no splits: children are removed, and each original
+   * partition has the slots and nodes of its descendants. That works because such a caller numbers
+   * its writes for each partition that it sees, and a child continues the sessions of its parent.
    */
   public static DescribeAnswer withoutSplits(DescribeAnswer answer) {
     if (!answer.hasDirectory()) {
@@ -77,10 +77,15 @@ public final class SplitWire {
     return joined.build();
   }
 
+  /**
+   * Folds each child into its parent. Children have greater ids than their parents, so this goes
+   * from the last partition backwards.
+   */
   private static void join(RegionEntry.Builder region) {
     int last = region.getPartitionCount() - 1;
     if (region.getPartition(last).hasParent()) {
-      // Partitions of one log must have the same nodes.
+      // The parents get their children's nodes, but partitions of one log must have the same nodes.
+      // So no partition shares a log any more.
       region.getPartitionBuilderList().forEach(Partition.Builder::clearLog);
     }
     for (; region.getPartition(last).hasParent(); last--) {

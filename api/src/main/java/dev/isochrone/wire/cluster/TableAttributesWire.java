@@ -80,7 +80,10 @@ public final class TableAttributesWire {
     return proto.build();
   }
 
-  /** The form in the directory. It is the message, so that a new attribute needs no codec. */
+  /**
+   * Encodes attributes as the directory stores them: as their protobuf message, so that a new
+   * attribute needs no codec.
+   */
   public static Bytes encode(TableAttributes attributes) {
     return Bytes.wrap(toProto(attributes).toByteArray());
   }

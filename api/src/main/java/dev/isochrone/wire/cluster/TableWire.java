@@ -45,7 +45,8 @@ public final class TableWire {
             .setPolicyVersion(table.versions().policy())
             .setPartitioningValue(table.placement().partitioning().number());
     if (table.placement().isMerging()) {
-      // Older clients would refuse the whole directory for a policy that they don't know.
+      // Older clients would refuse the whole directory for a policy that they don't know. So MERGE
+      // is sent as VECTOR with a flag.
       proto.setConflictPolicyValue(ConflictPolicy.VECTOR.number()).setMerges(true);
     } else {
       table.placement().policy().ifPresent(policy -> proto.setConflictPolicyValue(policy.number()));

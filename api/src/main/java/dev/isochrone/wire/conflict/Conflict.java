@@ -83,7 +83,10 @@ public record Conflict(
         committedAt);
   }
 
-  /** A row that merges loses single fields, so the others get no defaults. */
+  /**
+   * Shows a lost document as a row of SQL. In a table that merges, a conflict loses single fields,
+   * so the other fields get no defaults.
+   */
   private static Document show(ColumnView view, Document lost) {
     Document implied = view.table().placement().isMerging() ? view.impliedBy(lost) : Document.EMPTY;
     return view.show(lost).filter(name -> !implied.fields().containsKey(name));

@@ -26,7 +26,10 @@ public record FailoverOrder(
     previewedHeirs = previewedHeirs.map(Map::copyOf);
   }
 
-  /** An order that loses transactions whole. */
+  /**
+   * An order whose heirs revert incomplete transactions, so that a transaction is lost whole or not
+   * at all.
+   */
   public FailoverOrder(
       Region region,
       Optional<Region> heir,
@@ -60,7 +63,10 @@ public record FailoverOrder(
     return new FailoverOrder(region, heir, isIsolated, previewedHeirs, /* keepsAll= */ true);
   }
 
-  /** The same for these heirs only, because a preview counts what they lack. */
+  /**
+   * A copy that is refused unless the tables get exactly these heirs. A preview counts the writes
+   * that certain heirs lack, so it holds only for them.
+   */
   public FailoverOrder expecting(Map<TableName, Region> heirs) {
     return new FailoverOrder(region, heir, isIsolated, Optional.of(heirs), keepsAll);
   }

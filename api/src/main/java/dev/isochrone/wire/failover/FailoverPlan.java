@@ -40,9 +40,9 @@ public record FailoverPlan(
   }
 
   /**
-   * The order that expects the heirs of this plan, unless it expects others. If all tables have the
-   * same heir, it also asks for that one, so a nearer region that returns meanwhile changes
-   * nothing.
+   * Binds an order to the heirs of this plan, unless the order already expects other heirs. If all
+   * tables have the same heir, and the order names none, it also asks for that heir. So a nearer
+   * region that returns meanwhile changes nothing.
    */
   public FailoverOrder withHeirs(FailoverOrder order) {
     Map<TableName, Region> heirs = new HashMap<>();

@@ -9,8 +9,9 @@ import java.util.Map;
 /** The rows that a region serves as an heir in open failovers. Pure. */
 public record Inheritance(Directory directory, Region heir) {
   /**
-   * Whether a standby could take some of these rows. Only a failover of the heir makes that standby
-   * keep their late writes out.
+   * Whether a standby of the heir could take some of these rows. If so, the heir must be failed
+   * over before it is forgotten, because only a failover makes that standby keep the rows' late
+   * writes out.
    */
   public boolean canBePassedOn() {
     return directory.tables().values().stream()
@@ -18,6 +19,7 @@ public record Inheritance(Directory directory, Region heir) {
         .anyMatch(table -> new Standbys(directory).of(table, heir).isPresent());
   }
 
+  /** Whether the heir has got rows of the table from a region whose failover is still open. */
   private boolean hasRowsOf(TableSpec table) {
     HomeVersions versions = directory.overrides().versions();
     return directory.overrides().formerHomes(table).getOrDefault(heir, Map.of()).entrySet().stream()

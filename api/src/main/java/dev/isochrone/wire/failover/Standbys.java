@@ -17,21 +17,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Chooses the heirs of a failover. A <b>standby</b> is the heir that it would choose by default.
- * Pure.
+ * Chooses the heirs of a failover. A region's <b>standby</b> is the heir that its failover would
+ * choose by default; each table can have another one. While a region changes its {@link
+ * StandbyChoice}, it has both a present and a next standby. Pure.
  */
 public record Standbys(Directory directory) {
   /**
-   * The present and next standbys of the region's rows in transactional tables. The slowest one
-   * decides the cut.
+   * The present and next standbys of the region's rows in transactional tables. In a failover, the
+   * standby that is furthest behind decides the cut.
    */
   public List<RegionEntry> of(Region region) {
     return of(region, choiceOf(region));
   }
 
   /**
-   * The regions for which a commit waits: the standbys, and those that return from a failover. The
-   * end of the failover makes such a region the standby of rows that have no other heir.
+   * The regions for which a commit waits: the standbys, and the regions that are returning from a
+   * failover. The end of its failover makes such a region the standby of rows that have no other
+   * heir.
    */
   public List<RegionEntry> awaitedBy(Region region) {
     Stream<RegionEntry> returning =
@@ -51,15 +53,18 @@ public record Standbys(Directory directory) {
         .toList();
   }
 
-  /** Empty if the rows would stay with the region. */
+  /**
+   * The standby of a table's rows in this region; empty if a failover would leave them with the
+   * region.
+   */
   public Optional<RegionEntry> of(TableSpec table, Region region) {
     return heir(table, region, Optional.empty()).flatMap(directory::region);
   }
 
   /**
-   * Refuses {@code survive = 'region'} if no region may inherit the table's rows in a home. One
-   * that is failed over counts: it is the one region that may be lost, so the home goes on without
-   * it.
+   * Refuses {@code survive = 'region'} if no region may inherit the table's rows in a home. A
+   * region that could inherit them but is failed over is enough: it is the one region whose loss
+   * the table must survive, so the home goes on without it.
    */
   public Optional<Refusal> checkHeir(TableSpec table, Region home) {
     boolean hasHeir =
@@ -78,14 +83,17 @@ public record Standbys(Directory directory) {
                     .formatted(table.visibleName(), home)));
   }
 
-  /** The same for each possible home of a table. */
+  /** Applies {@code checkHeir} to each possible home of a table. */
   public Optional<Refusal> checkHeirs(TableSpec table) {
     return directory.homes(table).stream()
         .flatMap(home -> checkHeir(table, home).stream())
         .findFirst();
   }
 
-  /** The standbys that keep intents: two while one replaces the other. */
+  /**
+   * The standbys of a table's rows in a region: two while one replaces the other. They keep the
+   * intents, which are the region's writes in transactions over several regions.
+   */
   public Stream<RegionEntry> presentAndNext(TableSpec table, Region region) {
     return presentAndNext(table, region, choiceOf(region));
   }
@@ -99,9 +107,10 @@ public record Standbys(Directory directory) {
   }
 
   /**
-   * The table's heir after a failover. Its copies are where those of the region are. A region that
-   * joined after it comes late unless it is preferred, because it may still lack its first copy. An
-   * avoided region comes last.
+   * The heir of a table's rows in a failover of the region. The heir's rows must have the same
+   * holders as the region's rows. Among such regions, the preferred one comes first, and avoided
+   * ones come last. A region that joined the cluster after the failed one comes late, because it
+   * may still lack its first copy.
    */
   public Optional<Region> heir(TableSpec table, Region region, Optional<Region> preferred) {
     return heir(table, region, preferred, choiceOf(region).avoided());
@@ -109,6 +118,8 @@ public record Standbys(Directory directory) {
 
   private Optional<Region> heir(
       TableSpec table, Region region, Optional<Region> preferred, Set<Region> avoided) {
+    // The candidates are the answers of Succession for the preferred region, for no preference, and
+    // for each region. Among equals, min keeps the first, which is the default heir.
     return Stream.concat(
             Stream.of(preferred, Optional.<Region>empty()),
             directory.regions().keySet().stream().map(Optional::of))

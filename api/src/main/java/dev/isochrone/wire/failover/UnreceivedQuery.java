@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Asks a partition of a failed region for the writes that its heirs have not received.
+ * Asks a partition of a failed region for the writes that its heirs have not received, for the
+ * preview of a failover.
  *
- * @param heirs also the new homes of rows that are still on their way from the region
+ * @param heirs the heirs, and also the new homes of rows that are still on their way from the
+ * region
  */
 public record UnreceivedQuery(int partition, List<Heir> heirs) {
   public UnreceivedQuery {
@@ -18,8 +20,9 @@ public record UnreceivedQuery(int partition, List<Heir> heirs) {
   /**
    * What an heir inherits, and what it has.
    *
-   * @param tables by id
-   * @param positions for each of its partitions, the last change that it has of the asked one
+   * @param tables the ids of the tables that it inherits
+   * @param positions for each partition of the heir, the last change that it has from the asked
+   * partition
    */
   public record Heir(Region region, Set<Integer> tables, Map<Integer, Long> positions) {
     public Heir {

@@ -112,7 +112,10 @@ public final class FileReplacement implements AutoCloseable {
     return Optional.of(path);
   }
 
-  /** Unlike {@link Files#exists}, this fails on a loop of links. */
+  /**
+   * Whether the path names something that exists and is no regular file. Unlike {@link
+   * Files#exists}, this fails on a loop of links.
+   */
   private static boolean isSpecial(Path file) throws IOException {
     try {
       return !Files.readAttributes(file, BasicFileAttributes.class).isRegularFile();

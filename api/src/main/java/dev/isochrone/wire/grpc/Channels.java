@@ -78,7 +78,8 @@ public final class Channels implements AutoCloseable {
   public record Delegate(UnaryOperator<Address> route, ClientInterceptor naming) {}
 
   /**
-   * New channels with the credentials of these, whose calls are made for a caller with this token.
+   * Creates channels with the same credentials, whose calls are made in the name of a caller with
+   * this token.
    */
   public Channels delegating(Delegate to, String callerToken) {
     return new Channels(config, ticker, connector.copy(), () -> callerToken, Optional.of(to));

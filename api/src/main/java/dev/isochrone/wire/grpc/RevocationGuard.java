@@ -21,7 +21,10 @@ public final class RevocationGuard extends ChannelDuplexHandler {
   private final Revocations revocations;
   private final SSLEngine engine;
 
-  /** Known from the first plaintext on, which ends the handshake. */
+  /**
+   * Tests whether the peer is revoked. Null until the first plaintext arrives, which shows that the
+   * handshake has ended.
+   */
   private @Nullable BooleanSupplier isRevoked;
 
   private RevocationGuard(Revocations revocations, SSLEngine engine) {

@@ -58,7 +58,10 @@ public final class TlsContexts {
             .clientAuth(ClientAuth.REQUIRE));
   }
 
-  /** gRPC prefers BoringSSL, which accepts no handshake that is signed with Ed25519. */
+  /**
+   * Chooses the TLS engine. gRPC prefers BoringSSL, which accepts no handshake that is signed with
+   * Ed25519, so such keys need the JDK's engine.
+   */
   private static SslContextBuilder configure(SslContextBuilder builder, boolean usesEd25519) {
     return usesEd25519
         ? GrpcSslContexts.configure(builder, SslProvider.JDK)

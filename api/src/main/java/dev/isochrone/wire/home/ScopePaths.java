@@ -35,9 +35,20 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Replaces the keys and values of scopes by tokens, which may leave a residency domain. Pure. */
+/**
+ * Translates a <b>scope</b>, the rows that an operator wants to move, into a {@link ScopePath}. A
+ * scope is a partition key, a value of the column that the home rule reads, or all rows that the
+ * rule gives to a region.
+ *
+ * <p>The path has tokens, which are keyed hashes, instead of keys and values, so it may leave a
+ * residency domain. It also names the wider scopes that contain the scope. For example, the path of
+ * the key {@code FR/42} has the key's token, the token of the value {@code FR}, and the region that
+ * the rule gives to {@code FR}. With these, the controllers find the present home of rows whose
+ * keys they can't see. Pure.
+ */
 public final class ScopePaths {
   private final Directory directory;
+  /** The directory without moved homes, to find the home that the rule alone gives. */
   private final Directory unmoved;
   private final TableSpec table;
   private final HomeOverrides tokens;
@@ -70,7 +81,10 @@ public final class ScopePaths {
     return new ScopePaths(directory, table).find(scope);
   }
 
-  /** The same for this directory and table. */
+  /**
+   * Returns the path of a scope. Refuses a scope that does not fit the table, or whose rows have no
+   * home.
+   */
   public Outcome<ScopePath> find(HomeScope scope) {
     return FieldPath.toOutcome(() -> path(scope));
   }
@@ -150,7 +164,8 @@ public final class ScopePaths {
     FieldPath.of("value").require(given.parts().size() == 1, "must have one component");
     KeyPart value = given.parts().get(0);
     Optional<Region> ruleHome = ruleHome(filled(List.of()).with(column.get(), value));
-    // Only these rules have their values in the directory anyway.
+    // The scope keeps its value as a readable name only under these two rules, whose values are in
+    // the directory anyway.
     HomeRule rule = table.placement().rule();
     boolean isListed = rule instanceof HomeRule.ByValue || rule instanceof HomeRule.ByRegionColumn;
     Optional<String> name =
@@ -188,13 +203,19 @@ public final class ScopePaths {
         ruleHome);
   }
 
-  /** Also checks the key. Empty if only a moved home gives the row a home. */
+  /**
+   * The home that the rule alone gives to a key; empty if only a moved home gives the row a home.
+   * Also refuses an invalid key.
+   */
   private Optional<Region> ruleHome(Key key) throws RefusedException {
     RowPlace unused = Placement.place(directory, table, key).orThrow();
     return Placement.place(unmoved, table, key).toOptional().map(place -> place.home().region());
   }
 
-  /** A whole key with this beginning, because only those can be placed. */
+  /**
+   * A whole key with this beginning and arbitrary further parts, because only whole keys can be
+   * placed.
+   */
   private Key filled(List<KeyPart> first) {
     List<KeyPart> parts = new ArrayList<>(first);
     table.key().stream().skip(first.size()).forEach(each -> parts.add(any(each.type())));

@@ -42,7 +42,7 @@ public sealed interface RelocationOrder {
   /**
    * Moves rows to a home whose copies are in other regions.
    *
-   * @param tableId the tokens of the path depend on it
+   * @param tableId the id for which the tokens of the path were computed
    */
   record OfScope(TableName table, int tableId, ScopePath path, Region to, boolean mayLeaveDomain)
       implements RelocationOrder {

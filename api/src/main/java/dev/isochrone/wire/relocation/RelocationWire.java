@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 public final class RelocationWire {
   private RelocationWire() {}
 
-  /** The controllers' request for an operator's. It has tokens instead of keys. */
+  /**
+   * Turns an operator's request into the request for the controllers, which has tokens (keyed
+   * hashes) instead of keys.
+   */
   public static RelocateScopesRequest resolve(RelocateRequest request, Directory directory)
       throws RefusedException {
     ClusterId cluster = directory.cluster().id();

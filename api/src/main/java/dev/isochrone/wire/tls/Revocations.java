@@ -44,7 +44,10 @@ public final class Revocations {
   /** Revokes nothing. */
   public static final Revocations NONE = new Revocations(Optional.empty());
 
-  /** Open connections ask at every read and write, so they see the file this late. */
+  /**
+   * Open connections ask at every read and write, so they look at the file only this often, and can
+   * see a revocation this much later.
+   */
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
   /** More than 100,000 certificates. The file is parsed on an event loop. */
@@ -63,6 +66,7 @@ public final class Revocations {
   /** The content of the file, and when the first of its lists is due to be replaced. */
   private record Lists(Set<Id> revoked, Instant expires) {}
 
+  /** The revoked certificates, and when they were last taken from the file. */
   private record Look(long nanos, Set<Id> revoked) {}
 
   private Revocations(Optional<ReloadedFiles<Lists>> file) {

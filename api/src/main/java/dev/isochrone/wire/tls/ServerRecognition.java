@@ -15,8 +15,12 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Decides whether a certificate of a trusted authority belongs to a server of the cluster. Its
- * purposes don't tell: cert-manager gives clients none by default, which means all, and Vault gives
- * them those of servers. Thread-safe.
+ * purposes alone don't tell: cert-manager gives clients none by default, which means all, and Vault
+ * gives them those of servers. Thread-safe.
+ *
+ * <p>So a server's certificate needs the purpose serverAuth, and one more proof: a serial number
+ * from {@code isochrone cert} ({@link SerialNumbers}), or one of the configured names of servers,
+ * or, if no names are configured, authorities that sign for no client.
  */
 final class ServerRecognition {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";

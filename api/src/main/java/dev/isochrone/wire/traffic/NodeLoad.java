@@ -15,9 +15,9 @@ public record NodeLoad(List<PartitionLoad> partitions, Set<Integer> ledLogs) {
   /**
    * The load of one partition on one node, in requests per second.
    *
-   * @param busiestKey the part of its busiest partition key
+   * @param busiestKey the requests per second for its busiest partition key
    * @param lowerQuartile a quarter of the requests are for this slot or a lower one
-   * @param upperQuartile three quarters are
+   * @param upperQuartile three quarters of the requests are for this slot or a lower one
    */
   public record PartitionLoad(
       int partition, double requests, double busiestKey, Slot lowerQuartile, Slot upperQuartile) {}

@@ -95,7 +95,10 @@ public record RegionTraffic(
         .toList();
   }
 
-  /** A node that served the row's partition, and does not list the row, may have served it too. */
+  /**
+   * Widens the error of a row's rate. A node that served the row's partition, and does not list the
+   * row, may have served it too, at up to that node's {@code unlistedMax}.
+   */
   private static KeyTraffic withUnlisted(KeyTraffic row, List<NodeTraffic> nodes) {
     double unlisted =
         nodes.stream()

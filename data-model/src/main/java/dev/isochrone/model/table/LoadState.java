@@ -8,15 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What loads and staged commits have made of a table. Both close tables to other writers, fill
- * hidden tables, and publish these in one change of the directory.
+ * The part of a table's directory entry that loads and staged commits maintain: the operation that
+ * is under way, and what earlier ones have left. Both kinds of operation close tables to other
+ * writers, fill hidden tables, which no reader sees, and then publish these in one change of the
+ * directory.
+ *
+ * <p>For example, a migration updates all rows of {@code orders}. Then {@code orders} and the
+ * hidden table with its patch both have an {@code Open} with the role {@code PATCH}. The
+ * publication removes that from {@code orders}, and adds a {@code Span}.
  *
  * @param firstId the id that the table had before its first load, or that SQL reserved for it; 0 if
- *     that is its present id
+ * that is its present id
  * @param loadedAt the time from which on the table has all rows of its load
- * @param open the load that is under way; an old table and its hidden table have the same one
+ * @param open the load or staged commit that is under way; an old table and its hidden table have
+ * the same value
  * @param patches when patches were applied within the window of history, the oldest first
- * @param hasLostMoves whether the table lacks moved homes of the one that it has replaced
+ * @param hasLostMoves whether this table has replaced another table, and lacks some of that table's
+ * moved homes
  */
 public record LoadState(
     int firstId,
@@ -53,9 +61,13 @@ public record LoadState(
   }
 
   /**
-   * A table has none of a patch as of {@code from}, and all of it as of {@code to}.
+   * The time during which a patch was applied, row by row. The table has none of the patch as of
+   * {@code from}, and all of it as of {@code to}. Reads of the past use the span to hide a
+   * half-applied patch.
    *
-   * @param from {@code MIN} if the span stands for all forgotten ones
+   * @param from {@code MIN} if this span stands for all older spans, which were forgotten
+   * @param sealedAt when the commit stopped strong reads of the table, before its publication
+   * @param to the time of the publication
    * @param wasOpen whether other transactions could write the table's other rows meanwhile
    */
   public record Span(HlcTimestamp from, HlcTimestamp sealedAt, HlcTimestamp to, boolean wasOpen) {
@@ -67,20 +79,22 @@ public record LoadState(
   }
 
   /**
-   * The part of one table in a load or staged commit.
+   * The part of one table in a load or staged commit that is under way. "Open" refers to the
+   * operation; the old table is usually closed meanwhile.
    *
-   * @param id chosen by the caller
+   * @param id names the load or commit; chosen by its caller
    * @param table the name of the old table, or the future name of a new one
-   * @param hiddenId 0 without a hidden table
-   * @param homeVersion of a load: partitions that have frozen this version know this state
-   * @param departures of a load: the number of regions that had begun to depart before it
+   * @param hiddenId the id of the hidden table; 0 if there is none
+   * @param homeVersion for a load: partitions that have frozen this version know this state
+   * @param departures for a load: the number of regions that had begun to depart before the load.
+   * If more depart, the hidden table may lack rows
    * @param isPrepared whether both tables are sealed: closed to writes and strong reads. Before
-   *     that, only the old table is closed, and only to writes
-   * @param decidedAt of a commit that can't fail any more: a time after all other writes to its
-   *     tables, and before those of its patches
-   * @param sealedAt of a sealed commit: a time before that of its publication
-   * @param lockHolder empty unless transactions may still write the old table. Of a patch, it is
-   *     the encoded id of the transaction whose row locks the hidden table stores
+   * that, only the old table is closed, and only to writes
+   * @param decidedAt present once a commit can't fail any more: a time after all other writes to
+   * its tables, and before the writes of its patches
+   * @param sealedAt present once a commit is sealed: a time before that of its publication
+   * @param lockHolder empty unless transactions may still write the old table. For a patch, it is
+   * the encoded id of the transaction whose row locks the hidden table stores
    */
   public record Open(
       String id,
@@ -94,7 +108,7 @@ public record LoadState(
       Optional<HlcTimestamp> sealedAt,
       Bytes lockHolder) {
 
-    /** The part of a table that does not stay open. */
+    /** Creates the part of a table that other transactions can't write meanwhile. */
     public Open(
         String id,
         TableName table,
@@ -152,7 +166,10 @@ public record LoadState(
           Optional.empty());
     }
 
-    /** Clients of all releases can read this name. No two loads share it. */
+    /**
+     * The name of the hidden table. Clients of all releases can read such a name, and no two loads
+     * share it.
+     */
     public TableName hiddenName() {
       return new TableName("isochrone_loads", "t" + hiddenId);
     }
@@ -232,7 +249,11 @@ public record LoadState(
     return new LoadState(firstId, loadedAt, other, patches, hasLostMoves);
   }
 
-  /** Adds a patch, and forgets those before the window, and the oldest of too many. */
+  /**
+   * Adds the span of a patch. Forgets the spans that ended before the window of history, and the
+   * oldest ones if there are too many. One span from {@code MIN} on takes the place of all
+   * forgotten spans.
+   */
   public LoadState withPatch(Span patch, Duration window) {
     List<Span> all = new ArrayList<>(patches);
     all.add(patch);

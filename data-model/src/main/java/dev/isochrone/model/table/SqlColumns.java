@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The columns in a table's definition. They follow its {@link DefinitionHead}, and later formats
- * must keep them too.
+ * The columns of a table of SQL, decoded from its stored definition for code that has no SQL
+ * engine. In the definition, they follow the {@link DefinitionHead} and the comments. Later formats
+ * must keep this layout too.
  *
  * @param columns without the dropped ones
  * @param knownFields how many of the table's declared columns the definition accounts for
  */
 record SqlColumns(List<Entry> columns, int knownFields) {
-  /** In place of the OID of a type: a collation and the type follow. */
+  /** A marker that stands in place of a type's OID. A collation and the real OID follow it. */
   private static final int COLLATED = -2;
 
   /**

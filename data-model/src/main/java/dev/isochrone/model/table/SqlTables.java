@@ -15,8 +15,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Questions about all tables of a directory. For the values of a {@link SharedMap}, an answer costs
- * as much as the tables have changed since the last one. Pure.
+ * Answers questions about all tables of a directory: which are in use, which depend on a table, and
+ * what their digest is. A table is <b>in use</b> unless it is dropped, or is the hidden table of a
+ * load or staged commit. Pure.
+ *
+ * <p>The constants are indexes over the tables. If {@code all} are the values of a {@link
+ * SharedMap}, these indexes are remembered, and are updated only for the tables that have changed
+ * since the last answer.
  */
 public record SqlTables(Collection<TableSpec> all) {
   private static final Summary<TableSpec, SharedMap<Integer, TableSpec>> ALL =
@@ -51,7 +56,7 @@ public record SqlTables(Collection<TableSpec> all) {
     return ALL.of(all);
   }
 
-  /** The dropped tables, by ascending ids. */
+  /** The tables that are dropped but still kept for an undrop, by ascending ids. */
   public List<TableSpec> kept() {
     return KEPT.of(all).values();
   }
@@ -66,7 +71,10 @@ public record SqlTables(Collection<TableSpec> all) {
     return BY_LINK.find(all, name);
   }
 
-  /** One table for each combination of the homes of a rule and residency domains. */
+  /**
+   * One example table for each distinct combination of residency domains and of the homes that a
+   * rule names. A check of these two settings need not visit the other tables.
+   */
   public List<TableSpec> withDistinctHomes() {
     return BY_HOMES.firsts(all);
   }
@@ -76,7 +84,7 @@ public record SqlTables(Collection<TableSpec> all) {
     return all.stream().filter(SqlTables::isInUse);
   }
 
-  /** Those of them that have these ids, in ascending order. */
+  /** The tables in use that have these ids, by ascending ids. */
   public List<TableSpec> inUse(Collection<Integer> ids) {
     return ids.stream().sorted().map(inUseById()::get).filter(Objects::nonNull).toList();
   }
@@ -85,18 +93,27 @@ public record SqlTables(Collection<TableSpec> all) {
     return IN_USE.of(all);
   }
 
-  /** Whether an index, a foreign key, a materialized view or another home depends on the rows. */
+  /**
+   * Whether another table in use depends on this table's rows: as its index, by a foreign key, or
+   * as a materialized view.
+   */
   public boolean hasDependents(TableSpec table) {
     return linkedTo(table.name()).stream()
         .anyMatch(other -> other.attributes().links().follows(table.name()));
   }
 
-  /** Identifies the tables in use and their definitions, in any order. */
+  /**
+   * A hash of the ids and versions of all tables in use, whatever their order. DDL names it, so
+   * that it is refused if any table has changed meanwhile.
+   */
   public long digest() {
     return DIGEST.of(all);
   }
 
-  /** The same for a change that relies on a home version, too. */
+  /**
+   * The {@code digest} combined with a home version, for a change that must also be refused if the
+   * home version has risen.
+   */
   public long digestAt(int homeVersion) {
     return digest() + Murmur3.of(new ByteWriter().u32(homeVersion).toBytes()).high();
   }
@@ -108,7 +125,8 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /**
-   * Whether SQL has defined a table with {@code PARTITION BY}, so that other tables have its rows.
+   * Whether SQL has defined a table with {@code PARTITION BY}. Such a table stores no rows itself;
+   * other tables have them.
    */
   public static boolean isPartitioned(TableSpec table) {
     return table.attributes().links().kind() == Links.Kind.NO_ROWS
@@ -116,6 +134,7 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /** Whether only SQL itself writes the table, as an index, a sequence or a materialized view. */
+  // The second case finds a materialized view by the table that it owns for its state.
   public boolean isDerived(TableSpec table) {
     return table.attributes().links().isInternal()
         || linkedTo(table.name()).stream()
@@ -150,11 +169,12 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /**
-   * Refuses a ttl or a subject for a derived table.
+   * Checks whether a table can get a ttl or a subject, both of which remove rows. A derived table
+   * never can. A table that must agree with others can only if {@code keepsConstraints} is true.
    *
    * @param what for the message, such as "a ttl"
    * @param keepsConstraints false during an upgrade from 0.3.0, whose nodes would remove rows
-   *     without their index entries and children
+   * without their index entries and children
    */
   public Optional<Refusal> checkRowsCanEnd(TableSpec table, String what, boolean keepsConstraints) {
     if (!table.attributes().links().isInternal() && !mustAgreeWithOthers(table)) {

@@ -6,16 +6,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The regions that a failover of one region avoids as heirs, because they are away or behind. Such
- * a region inherits rows only if no other can. The sets are sorted.
+ * The regions that a failover of one home region avoids as heirs, because they are away or behind.
+ * An avoided region inherits rows only if no other region can. The sets are sorted.
  *
- * <p>The choice changes in two steps, so that the default heirs have all commits at every moment.
+ * <p>The choice changes in two steps, so that the standbys have all commits at every moment.
+ * Suppose that eu-west shall avoid its standby us-east, which is away. First {@code changingTo}
+ * puts us-east into {@code next}, and commits also need the new standby. Later {@code ended} makes
+ * {@code next} the avoided set, and commits no longer need us-east.
  *
- * @param avoided those that a failover avoids now
- * @param next those that it will avoid. If they differ, commits need the standbys of both sets
- * @param since the home version from which on they do
- * @param barred the avoided ones that must not inherit at all, because they may lack what DDL has
- *     written without them
+ * @param avoided the regions that a failover avoids now
+ * @param next the regions that it will avoid after the change. While the two sets differ, commits
+ * need the standbys of both
+ * @param since the home version from which on commits need the standbys of both sets; 0 if the
+ * choice is not changing
+ * @param barred the avoided regions that must not inherit at all, because they may lack what DDL
+ * has written without waiting for them
  */
 public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Set<Region> barred) {
   public static final StandbyChoice NONE = avoiding(Set.of());
@@ -43,7 +48,10 @@ public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Se
     return !avoided.equals(next);
   }
 
-  /** Whether DDL goes on without a region. It waits for that region again before the bar ends. */
+  /**
+   * Whether DDL goes on without waiting for a region. That holds for a barred region, until a
+   * change begins that will end its bar.
+   */
   public boolean skips(Region region) {
     return barred.contains(region) && next.contains(region);
   }
@@ -53,14 +61,14 @@ public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Se
     return new StandbyChoice(avoided, regions, version, barred);
   }
 
-  /** The choice after its change. */
+  /** Completes the change. A region that is no longer avoided is no longer barred. */
   public StandbyChoice ended() {
     Set<Region> stillBarred = new TreeSet<>(barred);
     stillBarred.retainAll(next);
     return new StandbyChoice(next, next, 0, stillBarred);
   }
 
-  /** The choice before its change. */
+  /** Gives the change up, and returns the choice from before it. */
   public StandbyChoice givenUp() {
     return changingTo(avoided, 0);
   }

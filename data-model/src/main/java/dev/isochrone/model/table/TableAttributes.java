@@ -66,7 +66,10 @@ public record TableAttributes(
     this(history, isTransactional, ttl, definition, links, ancestry, false);
   }
 
-  /** The same for a table that was neither restored nor rewritten. */
+  /**
+   * The attributes of a table that was neither restored nor rewritten, and whose commits wait for
+   * no other region.
+   */
   public TableAttributes(
       Duration history, boolean isTransactional, Ttl ttl, Bytes definition, Links links) {
     this(history, isTransactional, ttl, definition, links, Ancestry.NONE);
@@ -142,7 +145,10 @@ public record TableAttributes(
     return new TableAttributes(history, isTransactional, ttl, definition, links, ancestry, other);
   }
 
-  /** Without what servers can't store at this format level. Those of 0.3.0 ignore it too. */
+  /**
+   * A copy without the parts of the ancestry that servers can't store at this format level. Servers
+   * of 0.3.0 ignore these parts too.
+   */
   public TableAttributes readableAt(int formatLevel) {
     if (FormatFeature.UNFINISHED_RESTORES.isOn(formatLevel)) {
       return this;

@@ -1,9 +1,11 @@
 package dev.isochrone.model.table;
 
 /**
- * What a table keeps through renames, truncations and loads.
+ * Identifies a table through renames, truncations and loads, which change its name or its id.
  *
- * @param copy see {@link Ancestry}. A restored copy with subjects has its original's first id
+ * @param firstId the id that the table had before its first load or restore
+ * @param copy tells restored copies of one table apart; see {@link Ancestry}. It is needed because
+ * a restored copy with subjects has its original's first id
  */
 public record TableIdentity(int firstId, long copy) {
   /** Matches no table. */

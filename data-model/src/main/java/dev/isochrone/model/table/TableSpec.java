@@ -18,15 +18,25 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The definition of a table.
+ * The directory's entry for a table: its key, columns, placement and settings. Indexes, sequences
+ * and the other objects of SQL are tables too.
+ *
+ * <p>A load or staged commit ({@link LoadState}) puts a table into one of these states:
+ * <ul>
+ * <li><b>hidden</b>: the table receives the operation's rows, and no reader sees it yet.
+ * <li><b>closed</b>: the table is visible, but refuses all other writers. As an exception, a closed
+ * table can <b>stay open</b> to transactions.
+ * <li><b>sealed</b>: the last step before the publication. The table also refuses strong reads.
+ * </ul>
  *
  * @param id at least 1; never reused
  * @param key the columns of the primary key, 1 to 16
  * @param partitionKeyColumns the number of leading key columns that form the partition key
  * @param columns the declared columns; if there are none, any document is valid
  * @param versions the current versions of schema, conflict policy and home rule. They are stored
- *     with each row, so that later readers know what applied when it was written.
- * @param dropped empty in the directories of clients
+ * with each row, so that later readers know what applied when it was written.
+ * @param dropped present if the table is dropped, but kept for an undrop; always empty in the
+ * directories of clients
  */
 public record TableSpec(
     int id,
@@ -93,7 +103,10 @@ public record TableSpec(
       reads.checkDefaultOf(locality);
     }
 
-    /** Rules by hash and by location would spread a removed region's rows over all domains. */
+    /**
+     * Checks the settings of a table with residency by home. Rules by hash and by location are not
+     * allowed, because they would spread a removed region's rows over all domains.
+     */
     private static void checkByHome(
         TableLocality locality, HomeRule rule, Optional<DomainName> residency) {
       if (!locality.isHomed() || residency.isPresent()) {
@@ -417,7 +430,10 @@ public record TableSpec(
         id, name, key, partitionKeyColumns, columns, placement, next, attributes, load, dropped);
   }
 
-  /** Whether a relocation has ever begun. Since then, the writer of a row need not hold it. */
+  /**
+   * Whether a relocation of this table has ever begun. If so, the region that wrote a row may no
+   * longer store it.
+   */
   public boolean isRelocated() {
     return HomeVersions.isOfRelocation(versions.rule());
   }
@@ -494,7 +510,10 @@ public record TableSpec(
     return load.firstId() == 0 ? id : load.firstId();
   }
 
-  /** Whether the table has this id, or had it before a load. Only for ids given to its name. */
+  /**
+   * Whether the table has this id, or had it before a load. The test only checks the range from the
+   * first id to the present one, so pass only an id that was given to a table of this name.
+   */
   public boolean hasHadId(int other) {
     return other >= firstId() && other <= id;
   }
@@ -509,22 +528,34 @@ public record TableSpec(
     return load.open().isPresent() && !isHidden();
   }
 
-  /** Whether a staged commit has stored locks of some rows, and transactions may write others. */
+  /**
+   * Whether a large transaction has stored locks for some of the rows, so that other transactions
+   * may write only the remaining rows.
+   */
   public boolean hasStoredLocks() {
     return staysOpen() && role().orElseThrow() == LoadState.Role.PATCH;
   }
 
-  /** Whether its staged commit lets transactions write it, until the seal. */
+  /**
+   * Whether the table is in a staged commit that lets other transactions write it until the seal.
+   * {@code isClosed} is true as well.
+   */
   public boolean staysOpen() {
     return isClosed() && load.open().orElseThrow().staysOpen();
   }
 
-  /** Whether it is closed even to transactions, which respect stored locks. */
+  /**
+   * Whether the table is closed, and transactions may not write it either. They may while it stays
+   * open and is not sealed, because they respect stored locks.
+   */
   public boolean isClosedToTransactions() {
     return isClosed() && (isSealed() || !staysOpen());
   }
 
-  /** Whether other nodes may know already that the table's load or staged commit is published. */
+  /**
+   * Whether the table's load or staged commit has reached its last step. Other nodes may then know
+   * already that it is published, so the table refuses strong reads.
+   */
   public boolean isSealed() {
     return load.open().isPresent() && load.open().get().isPrepared();
   }
@@ -546,7 +577,11 @@ public record TableSpec(
         .flatMap(LoadState.Open::decidedAt);
   }
 
-  /** Whether this load or staged commit may fill the hidden table now, or patch the closed one. */
+  /**
+   * Whether the load or staged commit with this id may write rows to the table now. It may fill its
+   * hidden table until the decision or the seal, and patch a closed table between the decision and
+   * the seal.
+   */
   public boolean takesBulkRows(String commit) {
     return load.open().filter(open -> open.id().equals(commit)).isPresent()
         && (isBeingFilled() || (patchedSince().isPresent() && !isSealed()));
@@ -566,7 +601,10 @@ public record TableSpec(
         .orElseGet(() -> visibleName().toString());
   }
 
-  /** The name to which grants apply: that of its owner, or of the table that it will replace. */
+  /**
+   * The name to which grants apply. For an index or sequence with an owner, it is the owner's name.
+   * For a hidden table, it is the name of the table that it replaces, patches or becomes.
+   */
   public TableName visibleName() {
     return attributes
         .links()
@@ -597,12 +635,18 @@ public record TableSpec(
         : Optional.empty();
   }
 
-  /** Refuses a write that a load would lose. */
+  /**
+   * Refuses a write to a table that is dropped or closed, where a load would lose the write. A
+   * hidden table takes writes while it is being filled.
+   */
   public Optional<Refusal> checkWritable() {
     return isBeingFilled() ? Optional.empty() : checkChangeable();
   }
 
-  /** The same for a transaction, which respects stored locks. */
+  /**
+   * Like {@code checkWritable}, but also lets a transaction write a table that stays open, because
+   * transactions respect stored locks.
+   */
   public Optional<Refusal> checkWritableByTransaction() {
     return (staysOpen() && !isSealed()) ? Optional.empty() : checkWritable();
   }
@@ -672,7 +716,10 @@ public record TableSpec(
                 .toList());
   }
 
-  /** Without declared columns, any field may be a timestamp. */
+  /**
+   * Checks that the column of a ttl is a timestamp. If the table declares no columns, any field may
+   * be a timestamp.
+   */
   private static void checkTimestamp(
       TableName table, List<KeyColumn> key, List<Column> columns, String name) {
     boolean isTimestamp =

@@ -53,7 +53,11 @@ final class ReplicaQuotas {
     return quotas;
   }
 
-  /** The share of each zone by weight, limited to one replica of each partition. */
+  /**
+   * The share of each zone by weight, limited to one replica of each partition. Each round fixes
+   * the zones that reach this limit, and divides the remaining replicas among the other zones
+   * again, until no further zone reaches it.
+   */
   static SortedMap<Zone, Double> shares(
       SortedMap<Zone, Integer> weights, int partitions, int replicas) {
     SortedMap<Zone, Double> shares = new TreeMap<>();
@@ -103,7 +107,7 @@ final class ReplicaQuotas {
     return quotas;
   }
 
-  /** Orders nodes or zones for rounding up their fractional share. */
+  /** A node or zone whose share may be rounded up. The greatest remainder comes first. */
   private record RoundingOrder<T extends Comparable<T>>(T owner, double remainder) {
     static <T extends Comparable<T>> Comparator<RoundingOrder<T>> order() {
       return Comparator.comparingDouble((RoundingOrder<T> candidate) -> -candidate.remainder())

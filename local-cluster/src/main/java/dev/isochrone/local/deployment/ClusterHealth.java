@@ -89,7 +89,10 @@ final class ClusterHealth {
         || refusal.code() == RefusalCode.NOT_PERMITTED;
   }
 
-  /** The same by the nodes' page {@code /readyz}, which needs no grant. */
+  /**
+   * Returns what the cluster is waiting for, like {@code awaited}, but asks the nodes' page {@code
+   * /readyz}, which needs no grant.
+   */
   static String awaitedByPages(LocalDeploymentFile file, Optional<TlsConfig> tls, Duration timeout)
       throws IOException {
     Optional<SSLSocketFactory> sockets =
@@ -137,7 +140,11 @@ final class ClusterHealth {
     }
   }
 
-  /** After a server lost its disk, its node has another name than the server. */
+  /**
+   * Returns the names of the servers whose node has not answered. A node is matched by its name and
+   * by its address, because after a server has lost its disk, its node has another name than the
+   * server.
+   */
   static NavigableSet<String> silent(
       Map<Address, String> servers,
       Directory directory,

@@ -19,6 +19,7 @@ record DeploymentChanges(LocalDeploymentFile file) {
     if (file.regions().containsKey(region.name())) {
       throw new IllegalArgumentException("there is a region " + region + " already");
     }
+    // Addresses are 127.network.region.server. The new region gets the next third byte.
     String[] last =
         file.regions().values().stream()
             .flatMap(part -> part.controllers().values().stream())

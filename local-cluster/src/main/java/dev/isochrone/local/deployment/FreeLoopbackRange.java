@@ -11,7 +11,10 @@ public final class FreeLoopbackRange {
   private static final int LAST = 250;
   private static final int PORT = 7401;
 
-  /** Each part takes two reservations, so a process keeps its latest 32 parts. */
+  /**
+   * Each part takes two reservations, for the addresses of a cluster's first node and first
+   * controller. So a process keeps its latest 32 parts.
+   */
   private static final PortReservations RESERVATIONS = new PortReservations(64);
 
   private FreeLoopbackRange() {}

@@ -31,13 +31,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A complete local cluster of nodes and controllers, each a background process that keeps running
- * when this process ends, unless it is to {@link #endWithThisProcess}. The cluster's directory
- * contains {@code cluster.yaml} and for each server {@code SERVER/server.yaml}, {@code
- * SERVER/data}, {@code SERVER/log} and {@code SERVER/pid}, and {@code SERVER/hosts} if servers
- * address each other by name, and {@code SERVER/clock} if drills can set its clock. Only one
- * process may control a cluster at a time, and only one thread, except that others may list, kill
- * and start servers.
+ * A complete local cluster of nodes and controllers. Each server is a background process that keeps
+ * running when this process ends, unless {@link #endWithThisProcess} was called.
+ *
+ * <p>The cluster's directory contains {@code cluster.yaml}, and a subdirectory for each server with
+ * {@code server.yaml}, {@code data}, {@code log} and {@code pid}. A server also has {@code hosts}
+ * if servers address each other by name, and {@code clock} if drills can set its clock.
+ *
+ * <p>Only one process may control a cluster at a time, and only one thread, except that other
+ * threads may list, kill and start servers.
  */
 public final class LocalDeployment {
   private static final String CLUSTER = "cluster.yaml";
@@ -162,7 +164,10 @@ public final class LocalDeployment {
     return clientTls().map(plain::withTls).orElse(plain);
   }
 
-  /** Returns whether nodes listen for SQL; those of another build may not know the setting. */
+  /**
+   * Returns whether nodes listen for SQL. Nodes of another build don't, because they may not know
+   * the setting.
+   */
   public boolean hasSqlPorts() {
     return baseCommandLine.isThisRelease();
   }
@@ -246,6 +251,10 @@ public final class LocalDeployment {
     change(new DeploymentChanges(file).withoutNode(node.region(), node.name()));
   }
 
+  /**
+   * Saves the changed description of the cluster, and gives new servers their certificates, and
+   * their proxies or names.
+   */
   private synchronized void change(LocalDeploymentFile changed) throws IOException {
     YamlFile.write(dir.resolve(CLUSTER), changed);
     file = changed;
@@ -463,6 +472,7 @@ public final class LocalDeployment {
   private void awaitHealthy(TimeLimit deadline, Consumer<String> progress)
       throws IOException, InterruptedException {
     String last = "";
+    // Once access control has hidden the status, only the pages for readiness are asked.
     boolean isDenied = false; // Each further attempt would be a refusal in the audit log.
     while (true) {
       ClientConfig config = clientConfig().withTimeout(ATTEMPT_MAX);
@@ -506,6 +516,7 @@ public final class LocalDeployment {
         isCreated);
   }
 
+  /** Waits before the next attempt. Throws if a server has ended or the deadline has expired. */
   private void pause(TimeLimit deadline, String waitedFor)
       throws IOException, InterruptedException {
     for (ServerState serverState : serverStates()) {

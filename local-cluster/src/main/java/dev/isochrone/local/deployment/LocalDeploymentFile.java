@@ -61,8 +61,9 @@ public record LocalDeploymentFile(
    * @param controllers controllers by id
    * @param nodes nodes by id; empty for a witness
    * @param lost nodes that ended for good. Their names and addresses are not used again, because
-   *     the other servers remember them; absent: none
-   * @param joined as for a node, if the region was added to the running cluster
+   * the other servers remember them; absent: none
+   * @param joined the region's place in the sequence of nodes and regions that joined the running
+   * cluster, from 1; absent: the region was there from the beginning
    */
   public record RegionPart(
       @Nullable Boolean witness,
@@ -92,12 +93,17 @@ public record LocalDeploymentFile(
       return nodes.isEmpty() && lost != null;
     }
 
-    /** Returns 0 for a region that was there from the beginning. */
+    /**
+     * Returns the region's place in the sequence of joins; 0 if it was there from the beginning.
+     */
     int order() {
       return joined == null ? 0 : joined;
     }
 
-    /** Returns when one of its nodes joined the cluster, alone or with the region. */
+    /**
+     * Returns the place of one of its nodes in the sequence of joins. The node joined alone or with
+     * the region.
+     */
     int order(NodePart node) {
       return node.joined() == null ? order() : node.joined();
     }
@@ -470,7 +476,7 @@ public record LocalDeploymentFile(
     return clientAddresses().stream().map(client -> NodeFile.Sql.beside(client).listen()).toList();
   }
 
-  /** Returns the HTTP addresses of the nodes, in the same order. */
+  /** Returns the HTTP addresses of the nodes, in the same order as {@link #clientAddresses}. */
   public List<Address> httpAddresses() {
     return servers().stream()
         .filter(Server::isNode)

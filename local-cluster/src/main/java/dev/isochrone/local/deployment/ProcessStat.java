@@ -19,7 +19,10 @@ record ProcessStat(boolean hasEnded, String start) {
   private static final Path PROC = Path.of("/proc");
   private static final Path BOOT_ID = PROC.resolve("sys/kernel/random/boot_id");
 
-  /** The fields behind the name of the program, which may contain blanks and parentheses. */
+  /**
+   * The indexes count the fields behind the name of the program, because that name may contain
+   * blanks and parentheses.
+   */
   private static final int STATE = 0;
 
   private static final int THREADS = 17;

@@ -70,7 +70,10 @@ public final class ServerDisk {
     copy(copy, data, file -> true);
   }
 
-  /** The same for good: the present disk is deleted. */
+  /**
+   * Gives the server its disk as it was at the last {@link #copy}, for good: the present disk is
+   * deleted.
+   */
   public void revert() throws IOException {
     replaceByCopy();
     delete(original);

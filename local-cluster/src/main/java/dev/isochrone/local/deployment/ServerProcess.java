@@ -17,9 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The process of a server. The file {@code pid} identifies a background process by process id and
- * start, because the system may reuse the id: {@code PID TIME START}, where START is that of {@link
- * ProcessStat}. Other systems than Linux, and releases before this field, use the time alone.
+ * The process of a server, which later runs of this program find again by the file {@code pid}. The
+ * system may reuse a process id, so the file also says when the process started: {@code PID TIME
+ * START}, where TIME is the start by the wall clock, and START is that of {@link ProcessStat}.
+ * Other systems than Linux, and releases before the field START, use the time alone.
  *
  * @param name name of the server
  * @param dir contains {@code log}, to which the server appends after each start, and {@code pid}
@@ -105,8 +106,9 @@ record ServerProcess(String name, Path dir) {
   }
 
   /**
-   * Whether the process was started with a configuration in this directory. Recognizes a server
-   * that an earlier release started before the clock was set.
+   * Whether the process was started with a configuration in this directory. This recognizes a
+   * server whose file {@code pid} has only a time, which no longer matches once the machine's clock
+   * has been set.
    */
   private boolean hasConfigHere(long pid) {
     try {

@@ -21,14 +21,15 @@ final class ServerVariables {
   private ServerVariables() {}
 
   /**
-   * Returns the variables that configure all servers of a kind alike, the SQL port, and those of a
-   * clock.
+   * Returns the environment variables for a server: the settings in this process's environment that
+   * suit all servers of its kind, a node's SQL port, and the variables of an adjustable clock.
    */
   static Map<String, String> of(
       LocalDeployment.Server server, ServerClock clock, NodeCommandLine program)
       throws IOException {
     Map<String, String> variables = new HashMap<>(clock.variables());
     boolean isNode = server.isNode();
+    // The SQL port is not in the node's file, because older releases must be able to read that.
     if (isNode && program.isThisRelease()) { // The node's file must suit older releases, too.
       variables.put(
           "ISOCHRONE_SQL_LISTEN", NodeFile.Sql.beside(server.address()).listen().toString());

@@ -27,7 +27,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the callers of one node, and holds what their checks share. Thread-safe. */
+/**
+ * Identifies the callers of one node, and creates a {@link Caller} for each. It holds what the
+ * checks of all callers share: the policy, the verification of tokens and passwords, the audit log,
+ * and caches. Thread-safe.
+ */
 public final class AccessControl implements AutoCloseable {
   private static final String SAVED_KEYS = "oidc-keys";
   private static final int CACHED_RIGHTS_MAX = 2_000;
@@ -46,9 +50,13 @@ public final class AccessControl implements AutoCloseable {
   private volatile Combined combined =
       new Combined(AccessPolicy.NONE, List.of(), AccessPolicy.NONE);
 
+  /** The last result of {@code effectivePolicy}, with the two inputs that it was made of. */
   private record Combined(AccessPolicy own, List<Grant> ofSql, AccessPolicy both) {}
 
-  /** An idle caller must not keep an old policy in memory. */
+  /**
+   * A caller's rights under one policy. The reference is weak, so that an idle caller keeps no old
+   * policy in memory.
+   */
   private record CachedRights(WeakReference<AccessPolicy> policy, Rights rights) {}
 
   /**
@@ -122,14 +130,17 @@ public final class AccessControl implements AutoCloseable {
   }
 
   /**
-   * Sets the source of the grants that follow from SQL's roles. It returns the same list until they
-   * change.
+   * Sets the source of the grants that follow from SQL's roles. The source must return the same
+   * list object until these grants change.
    */
   public void addGrants(Supplier<List<Grant>> source) {
     grantsOfSql = source;
   }
 
-  /** The policy with those grants. It is the same object until either changes. */
+  /**
+   * The cluster's policy together with the grants that follow from SQL's roles. It is the same
+   * object until either changes, so callers can compare it by identity.
+   */
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
   public AccessPolicy effectivePolicy() {
     AccessPolicy own = policy();
@@ -154,7 +165,10 @@ public final class AccessControl implements AutoCloseable {
     return usage;
   }
 
-  /** Earlier releases open sessions that belong to no caller. */
+  /**
+   * Whether every write session belongs to the caller that has opened it. That is false until an
+   * upgrade is finalized, because earlier releases open sessions that belong to no caller.
+   */
   boolean areAllSessionsBound() {
     return FormatFeature.BOUND_SESSIONS.isOn(context.formatLevel().getAsInt());
   }

@@ -23,15 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller of one call or stream. Each check uses the node's current policy and time, so a
- * revoked grant or an expired token also stops a stream that is open. Used by one thread at a time;
- * never blocks.
+ * The caller of one call or stream, and the checks of its requests. The caller is identified by its
+ * token if it has one, else by the password of a login, else by its certificate. {@code admit}
+ * checks a request's {@link Demand} against the caller's rights.
+ *
+ * <p>Each check uses the node's current policy and time, so a revoked grant or an expired token
+ * also stops a stream that is open. Used by one thread at a time; never blocks.
  */
 public final class Caller {
   /** A refused token is verified again after this time; the provider's keys may have arrived. */
   private static final long RETRY_MILLIS = 1_000;
 
-  /** Any caller can cause refusals, so their records must be small. */
+  /**
+   * The most row keys in the audit record of a refusal. Any caller can cause refusals, so their
+   * records must be small.
+   */
   private static final int REFUSED_KEYS_MAX = 16;
 
   /** The bits of a session's id that depend on its caller. The other 44 keep it unique. */
@@ -67,7 +73,10 @@ public final class Caller {
   private Optional<Proof> password = Optional.empty();
   private volatile @Nullable Standing standing;
 
-  /** The last session that proved to be this caller's, to spare each write of a stream the hash. */
+  /**
+   * The last write session that proved to be this caller's. It spares each further write of a
+   * stream the hash.
+   */
   private long ownSession;
 
   /**
@@ -81,11 +90,12 @@ public final class Caller {
   }
 
   /**
-   * What the caller is under one policy, up to some time.
+   * The cached result of identifying the caller. It holds until the policy changes, and for a token
+   * only until {@code untilMillis}.
    *
    * @param identity empty if the caller has no valid credentials
    * @param rights empty while access control is off; only meaningful without a refusal
-   * @param refusal the answer to all its requests, if it may not call at all
+   * @param refusal the answer to all the caller's requests, if it may not call at all
    */
   private record Standing(
       AccessPolicy policy,
@@ -94,7 +104,10 @@ public final class Caller {
       Optional<Rights> rights,
       Optional<Refusal> refusal) {}
 
-  /** Refuses requests whose answers must not take the way to the caller. */
+  /**
+   * A further check for a caller whose connection ends at another node. It refuses requests whose
+   * answers must not pass through that node, because of residency.
+   */
   @FunctionalInterface
   public interface Border {
     Border NONE = demand -> Optional.empty();
@@ -130,7 +143,10 @@ public final class Caller {
     return adopt(control.logins().prove(user, text, address()));
   }
 
-  /** The same after a {@link ScramExchange} with the verifier of this key. */
+  /**
+   * Continues as the user after a {@link ScramExchange} with the verifier of this key, if the
+   * client has proved the password. Completes with the refusal, if there is one.
+   */
   public CompletableFuture<Optional<Refusal>> logInByScram(
       String user, PasswordKey key, boolean isProved) {
     return adopt(control.logins().conclude(user, key, isProved, address()));
@@ -187,8 +203,10 @@ public final class Caller {
 
   /**
    * Refuses a request that the caller may not make, and records the request in the audit log. A
-   * permitted request of the level {@link AuditLevel#ADMIN} is left to the caller of this method,
-   * which must wait for the disk.
+   * permitted request of the level {@link AuditLevel#ADMIN} is not recorded here: the code that
+   * calls this method must record it, and wait until the record is on the disk.
+   *
+   * <p>While access control is off, no grant is checked, and the request is noted in {@link Usage}.
    */
   public Optional<Refusal> admit(String call, Demand demand) {
     if (isNode()) {
@@ -216,9 +234,10 @@ public final class Caller {
   }
 
   /**
-   * Turns random bits into the id of a write session that only this caller may use. Every node can
-   * check that without any state. The hash needs no secret: another caller can compute ids of its
-   * own, but only the very same id would disturb the session.
+   * Turns random bits into the id of a write session that only this caller may use: the lowest 20
+   * bits become a hash of the other bits and the caller's name. So every node can check the id
+   * without any state. The hash needs no secret: another caller can compute ids of its own, but
+   * only the very same id would disturb the session.
    */
   public long bindSession(long random) {
     long unique = random & ~SESSION_TAG;
@@ -227,6 +246,10 @@ public final class Caller {
     return unique | (hash & SESSION_TAG);
   }
 
+  /**
+   * Whether this caller must not use the write session, because {@code bindSession} has not made
+   * its id for this caller.
+   */
   private boolean isForeign(long session) {
     if (session == 0 || session == ownSession) {
       return false;
@@ -323,6 +346,7 @@ public final class Caller {
                     : byCertificate(policy, retryMillis));
   }
 
+  /** Adds the region of the connection's certificate to an identity that names no region. */
   private Identity withRegion(Identity ofToken) {
     return new Identity(
         ofToken.principal(),
@@ -345,8 +369,8 @@ public final class Caller {
           Optional.of(control.rightsOf(identity.orElseThrow(), policy)),
           Optional.empty());
     }
-    // Such a connection was opened while access control was on. Its token must not give it all
-    // rights now.
+    // Access control is off, so a TLS connection needs a certificate. A connection without one was
+    // opened while access control was on, and its token must not give it all rights now.
     return connection.hasTls() && connection.certificate().isEmpty()
         ? refused(policy, untilMillis, NO_CERTIFICATE)
         : new Standing(policy, untilMillis, identity, Optional.empty(), Optional.empty());

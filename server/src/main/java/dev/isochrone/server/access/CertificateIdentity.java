@@ -51,7 +51,7 @@ final class CertificateIdentity {
     return new Identity(principal, Set.of(), region);
   }
 
-  /** The most specific one first. */
+  /** The common names of the certificate's subject, the most specific one first. */
   private static List<String> commonNames(X509Certificate certificate) {
     List<String> names = new ArrayList<>();
     try {

@@ -36,8 +36,9 @@ public record Demand(
       new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
 
   /**
-   * Only administrators read dropped tables, because erasures leave their rows in place. The same
-   * holds for rows that policies protect.
+   * Adds the action {@code admin} in two cases. Only administrators may read dropped tables,
+   * because erasures leave their rows in place. And only they may use a table with row security in
+   * a way that applies no policy ({@code UNFILTERED}).
    */
   public Demand {
     if (target.isDropped() && actions.contains(Action.READ)) {
@@ -82,7 +83,7 @@ public record Demand(
             .collect(Collectors.joining(" ")));
   }
 
-  /** The same for a table or some of its rows. */
+  /** A copy of this demand for a table or some of its rows. */
   public Demand on(Target other) {
     return new Demand(actions, other, level, keys, detail, session);
   }
@@ -112,8 +113,9 @@ public record Demand(
   }
 
   /**
-   * Says which grant these rights lack, and which of their conditions fail. The text is the same
-   * whether or not a hidden table exists.
+   * Says which grant these rights lack, and which of their conditions fail. For a caller that may
+   * not see a table, the text does not reveal whether the table exists, its name if the request has
+   * only its id, or that it has row security.
    */
   String lack(String call, Rights rights) {
     Target shown = target.isById() && !rights.maySee(target) ? Target.CLUSTER : target;

@@ -34,8 +34,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Checks and hashes passwords on one thread, so that logins can't take more than one core and the
- * memory of one hash. Thread-safe; never blocks.
+ * Checks passwords for logins and changes of passwords, and records each attempt in the audit log.
+ * Wrong passwords are counted by address, and too many block further attempts from there for up to
+ * a minute.
+ *
+ * <p>All hashing runs on one thread, so that logins can't take more than one core and the memory of
+ * one hash. Thread-safe; never blocks.
  */
 public final class Logins implements AutoCloseable {
   // The names of the calls in the audit log.
@@ -89,7 +93,10 @@ public final class Logins implements AutoCloseable {
    */
   private record Guesser(String address, Optional<Principal> user) {}
 
-  /** A login of a connection. A new password changes the key, and so ends what was remembered. */
+  /**
+   * The key under which the check of a password is remembered. A new password changes the user's
+   * {@code key}, so earlier successes no longer match.
+   */
   private record Attempt(String user, String address, PasswordKey key, HashCode password) {}
 
   Logins(UserTokens tokens, AccessControl.Context context) {
@@ -157,6 +164,8 @@ public final class Logins implements AutoCloseable {
         user,
         address,
         check.whenComplete((outcome, fault) -> {
+          // Only successes stay remembered. A remembered password is never refused as BUSY, so that
+          // refusal tells that the password is not the remembered one, and counts as a wrong guess.
           boolean isForgotten =
               !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
           if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
@@ -186,7 +195,7 @@ public final class Logins implements AutoCloseable {
             }));
   }
 
-  /** Counts and records a login by SCRAM. */
+  /** Ends a login by SCRAM: counts a wrong proof, and records the attempt in the audit log. */
   CompletableFuture<Outcome<Proof>> conclude(
       String user, PasswordKey key, boolean isProved, String address) {
     Guesser guesser = new Guesser(address, Principal.ifValid(Principal.Kind.LOCAL, user));
@@ -207,6 +216,9 @@ public final class Logins implements AutoCloseable {
         new Proof(Identity.of(guesser.user().orElseThrow()), Long.MAX_VALUE, Optional.of(key)));
   }
 
+  /**
+   * Derives the key of a new password, with a verifier for SCRAM if the format level can store one.
+   */
   private PasswordKey keyOf(String password) {
     PasswordKey key = Passwords.newKey(password);
     return FormatFeature.SQL_OBJECTS.isOn(context.formatLevel().getAsInt())
@@ -282,6 +294,10 @@ public final class Logins implements AutoCloseable {
                     new AccessChange.SetPassword(user, keyOf(newPassword), Optional.of(key))));
   }
 
+  /**
+   * Checks a password on the hashing thread. If it is right, the result is that of {@code then},
+   * which gets the user's stored key and key pair.
+   */
   private <T> CompletableFuture<Outcome<T>> withPassword(
       String user,
       String password,

@@ -73,6 +73,7 @@ final class ProviderKeys implements AutoCloseable {
   /** Reads the keys again in the background, unless that has just been asked for. */
   synchronized void refreshSoon() {
     if (nextRefresh.isExpired() && !thread.isShutdown()) {
+      // Allows no further request while this one runs, which can take two timeouts.
       nextRefresh = TimeLimit.in(REFRESH_INTERVAL_MIN.plusMillis(2L * TIMEOUT_MILLIS), ticker);
       thread.execute(() -> {
         refresh();

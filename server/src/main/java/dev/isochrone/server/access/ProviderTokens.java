@@ -31,7 +31,10 @@ record ProviderTokens(OidcConfig config, ProviderKeys keys) {
   /** The provider's clock may be this far ahead. */
   private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
 
-  /** Verifies a token with this provider's issuer. The caller checks its end. */
+  /**
+   * Verifies a token that names this provider as its issuer. The caller of this method checks
+   * whether the token has expired.
+   */
   Outcome<Proof> verify(SignedJWT token, long nowMillis) throws ParseException, JOSEException {
     JWSAlgorithm algorithm = token.getHeader().getAlgorithm();
     if (!JWSAlgorithm.Family.RSA.contains(algorithm)
@@ -103,7 +106,10 @@ record ProviderTokens(OidcConfig config, ProviderKeys keys) {
             Optional.empty()));
   }
 
-  /** Some providers send the claim as text. Without it, a user may have chosen any address. */
+  /**
+   * Whether the provider has verified the email address. Otherwise a user may have chosen any
+   * address. Some providers send the claim as text.
+   */
   private static boolean isEmailVerified(JWTClaimsSet claims) {
     return String.valueOf(claims.getClaim("email_verified")).equals("true");
   }

@@ -30,13 +30,17 @@ public final class ScramExchange {
   private static final String WITH_BINDING = ScramMechanism.SCRAM_SHA_256_PLUS.getName();
   private static final String BINDING_HEADER = "p=tls-server-end-point,,";
 
-  /** PostgreSQL's number. Clients compute them for each connection. */
+  /**
+   * The iterations of the hash, as many as in PostgreSQL. Clients compute them for each connection.
+   */
   private static final int ITERATIONS = 4096;
 
   private static final int NONCE_BYTES = 18;
 
   /**
-   * The header, and the rest with the nonce. PostgreSQL takes the name from the startup message.
+   * The client's first message. The groups are the header, the rest, and the client's nonce within
+   * that rest. The user name in it is ignored, because PostgreSQL takes the name from the startup
+   * message.
    */
   private static final Pattern FIRST = Pattern.compile("([^,]++,,)(n=[^,]*+,r=([!-~&&[^,]]++))");
 
@@ -69,8 +73,10 @@ public final class ScramExchange {
   }
 
   /**
-   * The key of a user. An unknown name gets one that no password opens. Its salt is the same at all
-   * nodes, and follows from a secret one, so that the challenge looks like a user's.
+   * Returns the key of a user. An unknown name gets a decoy that no password opens, so that the
+   * challenge does not reveal whether the user exists. The decoy's salt is a hash of the name,
+   * keyed with the salt of the policy's first user. So it is the same at all nodes, and a client
+   * can't compute it.
    */
   public static PasswordKey keyOf(AccessPolicy policy, String user) {
     Bytes secret = policy.users().values().stream().findFirst().orElse(Passwords.NONE).salt();
@@ -89,7 +95,8 @@ public final class ScramExchange {
         binding.isPresent() ? List.of(WITH_BINDING, PLAIN.getName()) : List.of(PLAIN.getName());
     Map.Entry<String, String> choice = client.choose(offered);
     boolean isBound = choice.getKey().equals(WITH_BINDING);
-    // With "y", the client says that it saw no offer of a binding.
+    // With "y", the client says that it could bind the channel, but saw no offer. That is refused
+    // if a binding was offered, because the offer was then lost on the way.
     Set<String> headers =
         isBound
             ? Set.of(BINDING_HEADER)
@@ -124,7 +131,10 @@ public final class ScramExchange {
         : Optional.empty();
   }
 
-  /** Empty for a certificate whose signature names no hash function, such as Ed25519. */
+  /**
+   * The hash of the server's certificate, which binds the login to this TLS connection. Empty for a
+   * certificate whose signature names no hash function, such as Ed25519.
+   */
   private static Optional<byte[]> bindingOf(SSLSession tls) {
     try {
       return Optional.of(

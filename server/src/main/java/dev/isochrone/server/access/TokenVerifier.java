@@ -16,7 +16,10 @@ import java.util.Optional;
 
 /** Verifies tokens of users and of the OpenID provider. Thread-safe; never blocks. */
 final class TokenVerifier {
-  /** A signature takes up to a millisecond. The end of a provider's key takes effect this late. */
+  /**
+   * How long a verified token is remembered, because checking a signature takes up to a
+   * millisecond. So a key that the provider withdraws can be accepted for this much longer.
+   */
   static final Duration CACHED_FOR = Duration.ofMinutes(1);
 
   private static final int CACHED_MAX = 2_000;
@@ -50,7 +53,10 @@ final class TokenVerifier {
     return nowMillis < proof.expiresMillis() ? Outcome.done(proof) : Outcome.refused(Proof.EXPIRED);
   }
 
-  /** The issuer only selects the keys; each kind of key accepts only its own algorithms. */
+  /**
+   * Verifies a token with the keys of the issuer that it names. The issuer only selects the keys;
+   * each kind of key accepts only its own algorithms.
+   */
   private Outcome<Proof> verifySignature(String text, AccessPolicy policy, long nowMillis) {
     if (!BearerToken.isWellFormed(text)) {
       return Outcome.refused(Proof.INVALID);

@@ -57,7 +57,10 @@ record UserTokens(ClusterId cluster) {
     return token.serialize();
   }
 
-  /** Verifies the signature of a token with this issuer. The caller checks its end. */
+  /**
+   * Verifies the signature of a token that names this cluster as its issuer. The caller of this
+   * method checks whether the token has expired.
+   */
   Outcome<Proof> verify(SignedJWT token, AccessPolicy policy) throws ParseException, JOSEException {
     JWTClaimsSet claims = token.getJWTClaimsSet();
     String user = Objects.requireNonNullElse(claims.getSubject(), "");
@@ -78,7 +81,7 @@ record UserTokens(ClusterId cluster) {
     return new OctetKeyPair.Builder(Curve.Ed25519, Base64URL.encode(publicKey));
   }
 
-  /** The base point of Ed25519. */
+  /** Returns the base point of Ed25519, which is a valid public key. */
   private static Bytes unusedKey() {
     return Bytes.wrap(HexFormat.of().parseHex("58" + "66".repeat(31)));
   }

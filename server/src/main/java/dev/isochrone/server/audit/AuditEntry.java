@@ -61,7 +61,10 @@ public record AuditEntry(
         : OptionalLong.empty();
   }
 
-  /** Also replaces halves of surrogate pairs, which some JSON parsers reject. */
+  /**
+   * Cuts a text to this length. Also replaces halves of surrogate pairs, which some JSON parsers
+   * reject.
+   */
   private static String cut(String text, int max) {
     String part = text.length() <= max ? text : text.substring(0, max - 3) + "...";
     return new String(part.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);

@@ -68,7 +68,10 @@ public final class AuditFileReader {
     lines.rest().ifPresent(source::acceptUnterminated);
   }
 
-  /** Records are ASCII, so only UTF-16, as PowerShell writes it, needs decoding. */
+  /**
+   * Guesses a file's charset from its first two bytes: a byte order mark, or the first brace.
+   * Records are ASCII, so only UTF-16, as PowerShell writes it, needs decoding.
+   */
   private static Charset charset(byte[] start) {
     return switch (HexFormat.of().formatHex(start)) {
       case "fffe", "7b00" -> StandardCharsets.UTF_16LE;

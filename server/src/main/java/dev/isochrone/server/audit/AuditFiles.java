@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one chain. Each is named after the sequence number of its first record. One thread
- * writes; any thread may read {@link #end}.
+ * Writes the files of a node's audit log. They hold one <b>chain</b>: numbered records, of which
+ * each has the hash of the record before. Each file is named after the sequence number of its first
+ * record. One thread writes; any thread may read {@link #end}.
  */
 final class AuditFiles {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
@@ -124,7 +125,10 @@ final class AuditFiles {
     end = new End(new ChainHead(last.chain(), sequence, last.hash()), newest, bytes);
   }
 
-  /** Returns the remaining size. No caller was told that such a line is on the disk. */
+  /**
+   * Cuts off a last line that has no line feed, and returns the remaining size of the file. No
+   * caller was told that such a line is on the disk.
+   */
   private long removeTornLine(Path file) throws IOException {
     try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
       byte[] content = Files.readAllBytes(file);

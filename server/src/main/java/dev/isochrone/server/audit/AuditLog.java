@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's audit log: one chain of records in {@code DATA-DIR/audit}. Callers only queue events.
- * One thread hashes, writes and syncs them. While the disk fails, changes and audited requests are
- * refused, and events that were already accepted wait in memory. Thread-safe.
+ * A node's audit log, in {@code DATA-DIR/audit}. Its records form a chain: each has the hash of the
+ * record before, so a change or a gap shows. Callers only queue events. One thread hashes, writes
+ * and syncs them. While the disk fails, changes and audited requests are refused, and events that
+ * were already accepted wait in memory. Thread-safe.
  */
 public final class AuditLog implements AuditTrail, AutoCloseable {
   /** The name of the log's directory in a node's data directory. */
@@ -34,7 +35,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final String SECRET = "audit-secret";
 
-  /** While more entries wait for a failing disk, results of changes are only counted. */
+  /**
+   * The most entries that wait in memory for a failing disk. Further events, such as the results of
+   * changes, are only counted.
+   */
   private static final int UNWRITTEN_MAX = 65_536;
 
   private static final long CLOSE_MILLIS = 10_000;
@@ -192,7 +196,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private void write(AuditQueue.Batch batch) {
     boolean isWritten = false;
     try {
-      // After a failure the old entries go first, so that a failing disk adds no `started` ones.
+      // After a failure, the waiting entries are written first. If that fails again, a change that
+      // wants to start is refused, so its `started` entry is not kept. All other events are kept.
       boolean canWrite = !isKilled && (!isFailing || flush());
       for (AuditQueue.Item item : batch.items()) {
         boolean isKeptForRetry =
@@ -220,6 +225,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     }
   }
 
+  /**
+   * Adds the entries of an event to those that wait for the disk. An event with many keys gets
+   * several entries, and only the first has the count 1.
+   */
   private void add(AuditQueue.Item item) {
     AuditEvent event = item.event();
     String table = event.table().map(TableName::toString).orElse("");
@@ -257,7 +266,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     unwritten.add(AuditEntry.ofLog(Instant.ofEpochMilli(clock.millis()), call, detail));
   }
 
-  /** Loads the secret and finds the end of the chain. Repairs are recorded before the start. */
+  /**
+   * Loads the secret and finds the end of the chain. The records about repairs are put before the
+   * record of the start.
+   */
   private void recover() throws IOException {
     if (hasher == null) {
       Path secret = directory.resolveSibling(SECRET);

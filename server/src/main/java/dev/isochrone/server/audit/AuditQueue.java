@@ -85,7 +85,10 @@ final class AuditQueue {
     return size;
   }
 
-  /** While the disk fails, only changes are taken: each of them tries it again. */
+  /**
+   * Says whether the disk fails. While it does, only changes are taken, and each of them makes the
+   * writer try the disk again.
+   */
   synchronized void setFailing(boolean isFailing) {
     this.isFailing = isFailing;
   }

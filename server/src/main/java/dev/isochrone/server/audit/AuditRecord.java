@@ -149,7 +149,10 @@ public record AuditRecord(
     return quote(out.append(",\"").append(name).append("\":"), value);
   }
 
-  /** The hash depends on these escapes, so a library's choice of them must not decide. */
+  /**
+   * Appends a text as a JSON string. The hash depends on the choice of escapes, so no library may
+   * make that choice.
+   */
   private static StringBuilder quote(StringBuilder out, String text) {
     out.append('"');
     for (int i = 0; i < text.length(); i++) {

@@ -49,6 +49,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
   public void readAudit(ReadAuditRequest request, StreamObserver<ReadAuditAnswer> observer) {
     ((ServerCallStreamObserver<ReadAuditAnswer>) observer).setOnCancelHandler(() -> {});
     AuditPosition at = request.getPosition();
+    // These fields are unsigned, so a negative value in any of them is too large.
     if ((request.getFromSequence()
             | at.getFile()
             | at.getOffset()
@@ -83,6 +84,10 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     }
   }
 
+  /**
+   * Reads one page of the log's bytes. The first page fixes where the download ends, and each page
+   * but the last names the position of the next.
+   */
   ReadAuditAnswer read(ReadAuditRequest request) throws IOException {
     ReadAuditAnswer.Builder answer = ReadAuditAnswer.newBuilder().setNode(log.node());
     AuditPosition at = request.hasPosition() ? request.getPosition() : begin(request, answer);
@@ -116,7 +121,8 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
   /** Fills in what only the first page has, and returns its position; file 0 if there is none. */
   private AuditPosition begin(ReadAuditRequest request, ReadAuditAnswer.Builder answer)
       throws IOException {
-    // The list comes first, so that the end includes the record about each file that it lacks.
+    // The files are listed before the end is read. So if the size limit has removed a file from the
+    // list, the record that says so lies before the end.
     NavigableMap<Long, Path> all = AuditFiles.list(log.directory());
     AuditFiles.End end = log.endOnDisk();
     NavigableMap<Long, Path> files = all.headMap(end.file(), true);
@@ -132,6 +138,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     Map.Entry<Long, Path> first = files.floorEntry(request.getFromSequence());
     if (first != null) {
       String text = Files.readString(first.getValue(), StandardCharsets.ISO_8859_1);
+      // If the file lacks the record, or begins with it, indexOf gives -1 and so the offset 0.
       at.setFile(first.getKey())
           .setOffset(text.indexOf('\n' + AuditRecord.prefix(request.getFromSequence())) + 1L);
     } else if (!files.isEmpty()) {

@@ -15,10 +15,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks audit records from any number of sources, each by itself and all against each other. That
- * finds changed, missing, moved and inserted records. The chain of hashes has no secret, so a chain
- * that was rewritten as a whole shows only against another source, such as an earlier export. Not
- * thread-safe.
+ * Checks audit records, and finds changed, missing, moved and inserted ones. Each node writes a
+ * <b>chain</b>: numbered records, of which each has the hash of the record before. The records come
+ * from any number of <b>sources</b>: exports, copies of a node's files, and running nodes. A
+ * <b>cursor</b> is the last record of a chain that an earlier export has noted.
+ *
+ * <p>Each source is checked by itself while its lines arrive, and {@code finish} compares all
+ * sources. The hashes use no secret, so a chain that was rewritten as a whole shows only against
+ * another source, such as an earlier export. Not thread-safe.
  */
 public final class AuditVerifier {
   private static final int PROBLEMS_MAX = 100;
@@ -147,7 +151,7 @@ public final class AuditVerifier {
     return new Report(summaries, List.copyOf(problems), problemCount);
   }
 
-  /** Finds what no source has, unless a source was already blamed for it. */
+  /** Reports the records that no source has, unless a source was already reported for that gap. */
   private void checkRanges(Chain chain, ChainEvidence evidence, boolean isPartial) {
     long last = 0;
     for (Map.Entry<Long, Long> range : evidence.ranges().entrySet()) {
@@ -173,10 +177,13 @@ public final class AuditVerifier {
   public final class Source {
     private final String name;
     private final Kind kind;
+    /** The sequence number of the first record of each chain in this source. */
     private final Map<Chain, Long> firsts = new HashMap<>();
     private final Map<Chain, Long> lasts = new LinkedHashMap<>();
+    /** The last record that a running node says it has written. */
     private final Map<Chain, Long> ends = new HashMap<>();
     private final Set<Chain> rewritten = new HashSet<>();
+    /** The gaps that were reported for this source, each by the record that follows it. */
     private final Set<Map.Entry<Chain, Long>> gapsBefore = new HashSet<>();
     private final Set<String> causes = new HashSet<>();
     private String place;
@@ -255,13 +262,20 @@ public final class AuditVerifier {
           : "";
     }
 
-    /** A tool changes all lines alike, so the first one is enough. */
+    /**
+     * Reports a way in which a tool has changed the lines, once for each source. A tool changes all
+     * lines alike, so the first such line is enough.
+     */
     private void reportCause(String cause) {
       if (causes.add(cause)) {
         report("%s, line %d %s", place, line, cause);
       }
     }
 
+    /**
+     * Checks that a record follows the source's previous one, and that its hashes agree with all
+     * sources so far. An export may repeat a record.
+     */
     private void follow(AuditRecord record) {
       Chain chain = new Chain(record.node(), record.chain());
       ChainEvidence evidence = evidence(chain);
@@ -299,7 +313,10 @@ public final class AuditVerifier {
       }
     }
 
-    /** A node's files must be complete by themselves, and reach as far as any export. */
+    /**
+     * Checks where a node's files begin and end. They must be complete by themselves, and reach as
+     * far as any export.
+     */
     private void checkEnds(Map<Chain, Long> exported, boolean isPartial) {
       if (!isComplete) {
         return;

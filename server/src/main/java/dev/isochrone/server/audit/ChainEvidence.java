@@ -15,13 +15,19 @@ import java.util.TreeMap;
 final class ChainEvidence {
   private static final int PAGE = 256;
 
-  /** The first half of each hash, as two numbers; zeros if it is unknown. */
+  /**
+   * The first half of each record's hash, as two numbers, in pages of records; zeros if it is
+   * unknown.
+   */
   private final Map<Long, long[]> hashes = new HashMap<>();
 
   /** The records that were seen, as first and last sequence number of each range. */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-  /** Where the size limit let the chain begin. */
+  /**
+   * The records at which the chain may begin: record 1, and each record before which the size limit
+   * has removed all others.
+   */
   private final Set<Long> beginnings = new HashSet<>(Set.of(1L));
 
   /** Notes a record's hash. Returns false if another one was noted before. */

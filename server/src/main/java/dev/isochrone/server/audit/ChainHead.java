@@ -3,7 +3,7 @@ package dev.isochrone.server.audit;
 import java.util.HexFormat;
 
 /**
- * The last record of a chain, as far as its holder knows.
+ * The last record of a chain of audit records, as far as a node, an export or a reader knows.
  *
  * @param chain the random id of the chain: 16 hexadecimal digits
  * @param sequence 0 before the first record

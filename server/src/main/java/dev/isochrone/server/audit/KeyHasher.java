@@ -19,9 +19,10 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the keyed hashes that stand for row keys in the audit log. The keyed step takes a digest
- * of the key, so that a search need not send the key to nodes outside its residency domain.
- * Thread-safe.
+ * Computes the keyed hashes that stand for row keys in the audit log. There are two steps: {@link
+ * #digest} hashes the row key without a secret, and {@code hash} hashes that digest with the node's
+ * secret. So a search sends only the digest, and no row key reaches nodes outside its residency
+ * domain. Thread-safe.
  */
 public final class KeyHasher {
   private static final String ALGORITHM = "HmacSHA256";
@@ -58,7 +59,10 @@ public final class KeyHasher {
         && Files.readString(file, StandardCharsets.ISO_8859_1).isBlank();
   }
 
-  /** Reads the secret, after creating it for its owner only if it is missing or empty. */
+  /**
+   * Reads the secret. If the file is missing or empty, it is first created so that only its owner
+   * can read it.
+   */
   static KeyHasher readOrCreate(Path file, LongSupplier secureRandom) throws IOException {
     if (!Files.exists(file) || isEmpty(file)) {
       StringBuilder text = new StringBuilder();

@@ -70,7 +70,10 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  /** What signs a certificate or a list. It needs no certificate of its own yet. */
+  /**
+   * The signer of a certificate or of a revocation list. Unlike an {@link Authority}, it needs no
+   * certificate, so it can sign an authority's own.
+   */
   private record Issuer(X500Principal name, HashCode keyId, PrivateKey key) {
     byte[] signatureId() {
       return KeyAlgorithm.of(key).signatureId();
@@ -149,7 +152,10 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     return "Authority[" + certificate.getSubjectX500Principal() + "]";
   }
 
-  /** Verifiers find an authority by the key id in its certificate, whichever tool computed it. */
+  /**
+   * Returns this authority as a signer. It uses the key id that its certificate states, because
+   * verifiers find an authority by that id, whichever tool computed it.
+   */
   private Issuer issuer() {
     byte[] stated = certificate.getExtensionValue(SUBJECT_KEY_ID);
     return new Issuer(
@@ -195,6 +201,11 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
   }
 
+  /**
+   * Encodes the extensions of a certificate: basic constraints (2.5.29.19), key usage (.15), the
+   * ids of the subject's and the issuer's key, extended key usage (.37) and alternative names
+   * (.17).
+   */
   private static byte[] extensions(Subject subject, PublicKey key, Issuer issuer) {
     List<byte[]> all = new ArrayList<>();
     boolean signs = subject.purpose() == Purpose.AUTHORITY;

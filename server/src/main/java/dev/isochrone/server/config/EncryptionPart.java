@@ -41,7 +41,7 @@ public record EncryptionPart(
         Boolean.TRUE.equals(rewriteAtStart));
   }
 
-  /** The message omits the text, which may have a password. */
+  /** Parses an address. The message of a failure omits the text, which may have a password. */
   private static URI uri(String text, String key) {
     try {
       return URI.create(text);

@@ -295,7 +295,8 @@ public record TablePart(
   }
 
   /**
-   * The domains of residency by home. An earlier release may have created a domain of that name.
+   * The domains of residency by home; none for other tables. A plain {@code by-home} means all
+   * domains, unless a domain has that very name, which an earlier release may have created.
    */
   private List<DomainName> homeDomains(SortedMap<DomainName, ResidencyDomain> domains) {
     if (residency != null && residency.startsWith(BY_HOME + ":")) {
@@ -329,8 +330,8 @@ public record TablePart(
   }
 
   /**
-   * The coordinates of the regions that may hold the table. Empty for an unknown residency domain;
-   * the directory later reports that error and lists the known domains.
+   * The coordinates of the regions that may hold the table. An unknown residency domain excludes no
+   * region; the directory later reports that error and lists the known domains.
    */
   private SortedMap<Region, Coordinates> places(
       Map<Region, RegionEntry> regions, Map<DomainName, ResidencyDomain> domains) {

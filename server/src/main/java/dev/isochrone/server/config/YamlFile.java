@@ -177,7 +177,10 @@ public final class YamlFile {
     return value;
   }
 
-  /** The parser quotes the file in indented lines, and it may be a misplaced secret. */
+  /**
+   * The parser's message without the indented lines in which it quotes the file, because those may
+   * show a misplaced secret.
+   */
   private static String withoutQuotedLines(JsonProcessingException failure) {
     return String.valueOf(failure.getOriginalMessage())
         .lines()
@@ -251,7 +254,10 @@ public final class YamlFile {
         .build();
   }
 
-  /** Escapes are valid only in double quotes, which all strings but keys have anyway. */
+  /**
+   * Also quotes keys with control characters, because escapes are valid only in double quotes. All
+   * other strings have quotes anyway.
+   */
   private static final class KeyQuoting extends StringQuotingChecker.Default {
     private static final long serialVersionUID = 1;
 

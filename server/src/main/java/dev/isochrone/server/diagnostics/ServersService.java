@@ -126,6 +126,10 @@ public final class ServersService extends ServersGrpc.ServersImplBase implements
             .thenRun(() -> respond(best(responses, unknown), observer));
   }
 
+  /**
+   * Chooses among the controllers' answers: a success, else a refusal that does not just say that
+   * the request names another server, else {@code unknown}.
+   */
   private static <A> Outcome<A> best(
       Collection<CompletableFuture<Outcome<A>>> answers, Refusal unknown) {
     Outcome<A> best = Outcome.refused(unknown);

@@ -42,7 +42,7 @@ public final class ControllerClient {
     this(channels, controllers, TIMEOUT);
   }
 
-  /** The same for calls that may take this long at each controller. */
+  /** Creates a client whose calls may take this long at each controller. */
   public ControllerClient(Channels channels, List<Address> controllers, Duration timeout) {
     this.timeout = timeout;
     this.channels = channels;

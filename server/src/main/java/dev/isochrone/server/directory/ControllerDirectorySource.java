@@ -18,17 +18,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Fetches directories from the region's controllers, which answer later if there is no newer one.
- * Thread-safe; never blocks.
+ * Fetches directories from the region's controllers. If there is no newer directory, a controller
+ * holds the call for a while before it answers. Thread-safe; never blocks.
+ *
+ * <p>An answer has only what has changed, in three parts. The tables come as a delta to those of
+ * the caller's directory. The {@link DirectoryAnnex} comes only if it has changed. The rest is the
+ * <b>core</b>. Core and annex can be {@link Differences} from the bytes of the last answer, which
+ * this source keeps.
  */
 public final class ControllerDirectorySource implements DirectorySource {
   /** Far below the timeout of a call. */
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   /**
-   * At first and once a minute, the caller at once gets the states also if its copy is current.
-   * That of the region has grown: if the controllers lose it, they must still recognise older
-   * copies of disks.
+   * The first call, and then one call a minute, asks for an immediate answer with the controllers'
+   * stored states, even if the caller's versions are current. The region's state grows without a
+   * new version, by what it learns about the nodes' logs. If the controllers lose it, they need a
+   * recent copy to recognise older copies of disks.
    */
   private static final int CALLS_PER_STATE = 30;
 
@@ -110,6 +116,10 @@ public final class ControllerDirectorySource implements DirectorySource {
     return Optional.of(copy);
   }
 
+  /**
+   * Applies an answer that may be a difference to the known bytes. If it does not fit, forgets all
+   * known bytes, so that the next call gets everything.
+   */
   private ReceivedDirectory complete(ReceivedDirectory known, FetchAnswer answer)
       throws RefusedException {
     Optional<ReceivedDirectory> whole = known.next(answer);

@@ -113,6 +113,7 @@ public final class ControllerHealthMonitor {
     return controllers.addresses().stream()
         .map(controller -> {
           CheckResult last = status.getOrDefault(controller, new CheckResult(true, 0));
+          // Zero means that the controller answers, so a silent one reports at least a millisecond.
           return new NodeStatus.Controller(
               controller,
               last.answers()

@@ -21,7 +21,8 @@ import java.util.SortedMap;
  * the access policy and subjects. Servers encode, send and store them only when they change, so
  * that DDL does not pay for them.
  *
- * @param state the same as controllers store it; empty before format level 4
+ * @param state these parts in the encoding in which controllers store them; empty before format
+ * level 4
  */
 record DirectoryAnnex(
     SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> movedHomes,

@@ -48,7 +48,10 @@ public final class DirectoryCache implements AutoCloseable {
   private volatile Optional<FetchedDirectory> newest;
   private volatile Optional<Refusal> refusal = Optional.empty();
 
-  /** Present from a directory that has lost keys until the next one that is saved. */
+  /**
+   * The refusal of a directory that lacked encryption keys. It stays until a later directory is
+   * saved.
+   */
   private volatile Optional<Refusal> lostKeys = Optional.empty();
 
   private volatile int formatLevel = FormatLevel.UNKNOWN;
@@ -121,7 +124,10 @@ public final class DirectoryCache implements AutoCloseable {
     return firstAnswer.copy();
   }
 
-  /** Lets the file take the form of this level, once the disk refuses earlier releases. */
+  /**
+   * Lets the file use the format of this level. Call it once the disk is marked so that earlier
+   * releases refuse it.
+   */
   public void raiseFormatLevel(int level) {
     formatLevel = level;
   }
@@ -138,6 +144,7 @@ public final class DirectoryCache implements AutoCloseable {
 
   private void fetch() {
     long pauseNanos = newest.isEmpty() ? firstPause.nextNanos() : interval.toNanos();
+    // The empty task is only a timer. It tells how much of the pause is left at the answer.
     Delayed next = thread.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS);
     var _ = source.fetch(newest).thenAccept(answer -> onAnswer(answer, next));
   }
@@ -157,7 +164,11 @@ public final class DirectoryCache implements AutoCloseable {
         });
   }
 
-  /** Moved rows pause until nodes know of their move, so a request should always be waiting. */
+  /**
+   * Schedules the next request, usually at once: moved rows pause until nodes know of their move,
+   * so a request should always be waiting at a controller. It waits for the rest of the pause after
+   * a refusal, and after two early answers in a row without a newer directory.
+   */
   private void fetchAgain(boolean isNewer, long restNanos) {
     boolean isEarlyWithoutNews = !isNewer && restNanos > 0;
     boolean pauses = refusal.isPresent() || (isEarlyWithoutNews && wasEarlyWithoutNews);
@@ -186,6 +197,7 @@ public final class DirectoryCache implements AutoCloseable {
     if (current.isPresent() && !copy.supersedes(current.get())) {
       return;
     }
+    // A directory that lacks keys is not taken, except for its access policy.
     if (current.isPresent() && !copy.keepsKeysOf(current.get(), oldestKeyNeeded)) {
       newest = Optional.of(current.get().with(copy.access()));
       reportLostKeys(copy.region());

@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * A cluster directory as a controller returned it, with its two versions.
+ * A cluster directory as a controller returned it to a node. It is made of the global directory and
+ * the region directory, so it has two versions.
  *
  * @param region region of the controller; only its nodes have Raft endpoints
  * @param globalVersion version of the global directory it is based on
  * @param regionVersion version of the region directory it is based on
- * @param states both directories as controllers store them, which can restore them
+ * @param states both directories as controllers store them; controllers that have lost their disks
+ * are restored from these
  * @param access the users, roles and grants; only servers get them
  * @param keys the region's wrapped keys; empty if it has none
  */
@@ -80,7 +82,10 @@ public record FetchedDirectory(
         && (globalVersion > other.globalVersion || regionVersion > other.regionVersion);
   }
 
-  /** Whether a node still has its keys after it replaces the other directory by this one. */
+  /**
+   * Whether a node still has the encryption keys that it needs after it replaces the other
+   * directory by this one.
+   */
   boolean keepsKeysOf(FetchedDirectory other, IntSupplier oldestNeeded) {
     return other.keys.isEmpty()
         || keys.filter(own -> own.canReplace(other.keys.get(), oldestNeeded)).isPresent();

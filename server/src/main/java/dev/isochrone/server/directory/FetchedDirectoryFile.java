@@ -20,13 +20,16 @@ import java.util.Optional;
 /**
  * Stores a fetched directory in a file, and appends its changes. Not thread-safe.
  *
- * <p>The length that follows each change lets a reader tell a torn end from damage: it refuses a
- * file in which an intact change follows a damaged one.
+ * <p>The file begins with a checksummed record that has a whole directory. Each change is another
+ * such record, followed by its length. With that length, a reader can find the last change from the
+ * end of the file, and so tell a torn end from damage: it refuses a file in which an intact change
+ * follows a damaged one.
  */
 final class FetchedDirectoryFile {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("cluster directory", 1);
 
-  // The changes may take this many times the size of the directory, or this many bytes.
+  // The file is written anew once the changes take this many times the size of the directory, and
+  // at least this many bytes.
   private static final int GROWTH_MAX = 4;
   private static final long ROOM_BYTES_MIN = 1 << 20;
 
@@ -135,7 +138,10 @@ final class FetchedDirectoryFile {
     saved = Optional.of(directory);
   }
 
-  /** A key that the directory has given up must leave the disk. */
+  /**
+   * Whether keys, subjects and the access policy are the same. If not, the file is written anew,
+   * because a key that the directory has given up must leave the disk.
+   */
   private static boolean hasSameSecrets(FetchedDirectory one, FetchedDirectory other) {
     return one.subjects().equals(other.subjects())
         && one.keys().equals(other.keys())

@@ -32,8 +32,8 @@ public final class FetchedDirectoryWire {
   private FetchedDirectoryWire() {}
 
   /**
-   * Raft endpoints and moves are sent separately, because the directory message, which clients
-   * receive too, does not include them.
+   * Encodes a whole directory. Raft endpoints and moves of replicas have fields of their own,
+   * because the directory message, which clients receive too, does not include them.
    */
   public static FetchAnswer toProto(FetchedDirectory copy) {
     return coreToProto(copy).toBuilder()

@@ -31,16 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a node's {@link RegionLease}: asks the leader of the global directory for grants. It asks
- * the controller that granted last, and all that it knows if that one does not. While the node
- * starts, it also asks the nodes of other regions, which know of a failover without any controller.
- * Thread-safe; never blocks.
+ * Drives a node's {@link RegionLease}: asks the leader of the global directory for <b>grants</b>,
+ * which renew the lease. It asks the controller that granted last, and all controllers that it
+ * knows if that one does not grant. While the node starts, it also asks the nodes of other regions
+ * whether its own region is failed over, because they can tell without any controller. Thread-safe;
+ * never blocks.
  */
 public final class LeaseRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewer.class);
   private static final long TICK_MILLIS = 100;
 
-  /** Longer than two round trips around the world. */
+  /**
+   * If the last leader has not answered after this time, all controllers are asked. It is longer
+   * than two round trips around the world.
+   */
   private static final Duration ASK_ALL_AFTER = Duration.ofMillis(700);
 
   private final RegionLease lease;
@@ -91,9 +95,10 @@ public final class LeaseRenewer {
   }
 
   /**
-   * Begins to ask, and the time for which a node without leases waits for its first grant.
+   * Begins to ask for grants, and starts the timer after which a node without leases serves
+   * although it has no grant.
    *
-   * @param cache the node's; it has a directory
+   * @param cache the node's cache; it must have a directory
    */
   public void start(DirectoryCache cache) {
     Runnable onChange = () -> schedule(0, () -> onDirectory(cache.newest().orElseThrow()));
@@ -114,7 +119,10 @@ public final class LeaseRenewer {
     }
   }
 
-  /** Without leases, the ticks end with the start. */
+  /**
+   * Sends the requests that are due, and schedules the next tick. Without leases, the ticks end
+   * once the node's start is over.
+   */
   private void tick() {
     if (lease.needsGrant()) {
       Address last = leader;
@@ -151,7 +159,9 @@ public final class LeaseRenewer {
     }
   }
 
-  /** Each tick asks the region's next node. */
+  /**
+   * Asks a node of another region whether this region is failed over. Each tick asks the next node.
+   */
   private void askForFailover(RegionEntry other) {
     List<NodeEntry> nodes = List.copyOf(other.nodes().values());
     Address node = Address.of(nodes.get(startTicks % nodes.size()).internal());
@@ -190,8 +200,9 @@ public final class LeaseRenewer {
   }
 
   /**
-   * After a timeout, the next request takes a new connection. The old one may still carry requests
-   * but no answers, and the leader would take those for the renewals of a healthy region.
+   * Handles a controller's refusal. After a timeout, the next request takes a new connection. The
+   * old one may still carry requests but no answers, and the leader would take those requests for
+   * the renewals of a healthy region.
    */
   private void onRefusal(Address controller, Duration waited, Refusal refusal) {
     if (refusal.code() == RefusalCode.NOT_SUPPORTED) {
@@ -203,6 +214,7 @@ public final class LeaseRenewer {
   }
 
   private void logChange() {
+    // The greatest home version skips the check for a failover, so only the lease's age counts.
     boolean hasLease = !wasGranted || lease.check(Integer.MAX_VALUE).isEmpty();
     if (hadLease && !hasLease) {
       LOG.warn(

@@ -10,8 +10,8 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.util.Optional;
 
 /**
- * The last answer with a directory that a node has received, to which it applies the next
- * difference.
+ * The bytes of an answer with a directory, or with a part of one, and their digest. A node keeps
+ * them to apply the next difference to them, and a controller to compute that difference.
  */
 record ReceivedDirectory(ByteString bytes, ByteString digest) {
   static final ReceivedDirectory NONE = new ReceivedDirectory(ByteString.EMPTY, ByteString.EMPTY);
@@ -24,7 +24,10 @@ record ReceivedDirectory(ByteString bytes, ByteString digest) {
     return new ReceivedDirectory(bytes, Differences.digest(bytes));
   }
 
-  /** The whole answer; empty if it is a difference from other bytes. */
+  /**
+   * The whole next answer: this one with a difference applied, or the given answer if it is no
+   * difference. Empty if the difference was made from other bytes.
+   */
   Optional<ReceivedDirectory> next(FetchAnswer answer) {
     Difference difference = answer.getDifference();
     return answer.hasDifference()

@@ -9,18 +9,29 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a node may serve writes and strong reads of its region's rows. With leases, the
- * node must have asked for its last grant less than a lease ago, and its directory must have the
- * failover that the grant names. It uses no connection or thread. Thread-safe.
+ * Decides whether a node may serve writes and strong reads of its region's rows. Its purpose is
+ * that a region which is cut off stops before a failover gives its rows to another region. It uses
+ * no connection or thread; {@link LeaseRenewer} drives it. Thread-safe.
+ *
+ * <p>A <b>grant</b> is the answer of the global directory's leader to a request for the lease, and
+ * names the region's last failover. With leases, the node serves only if it asked for its last
+ * grant less than a lease ago. Without leases, only a node that has just started waits, for a grant
+ * or for {@code START_WAIT}. In both cases, the node's directory must have the last failover that
+ * the node has heard of.
  */
 public final class RegionLease {
   /** How long a node without leases waits after its start for the chance to learn of a failover. */
   static final Duration START_WAIT = Duration.ofSeconds(3);
 
-  /** The rest of a lease outlasts an election of the controllers. */
+  /**
+   * The node renews after a fifth of the lease, so that the rest outlasts an election of the
+   * controllers.
+   */
   private static final int RENEWALS_PER_LEASE = 5;
 
-  /** Two elections of the controllers. A shorter lack of grants sends no client away. */
+  /**
+   * How long a node can lack grants before it sends clients away: two elections of the controllers.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(12);
 
   private static final Optional<Refusal> STARTING =
@@ -34,8 +45,8 @@ public final class RegionLease {
   /**
    * What a request is checked against.
    *
-   * @param obeyed a newer policy takes over with the next grant, so that turning leases on stops no
-   *     request
+   * @param obeyed the policy in force. A newer policy takes over only with the next grant, so that
+   * turning leases on stops no request. Turning them off takes effect at once
    * @param askedNanos when the node asked for its newest grant
    * @param lastFailover the home version of the region's last failover that the node has heard of
    */

@@ -22,10 +22,15 @@ import java.util.function.Function;
 
 /**
  * Both ends of an operator's call that a node passes on to the controllers. The public request
- * travels unchanged in a {@link RelayedRequest}, so such a call needs no internal definition.
+ * travels unchanged in a {@link RelayedRequest}, so such a call needs no internal definition. The
+ * controllers' method is named after the public one: the prefix {@code isochrone.v1.} becomes
+ * {@code isochrone.internal.v1.Relayed}.
  */
 public final class Relays {
-  /** Released servers know these calls by other names. Their requests are encoded alike. */
+  /**
+   * The exceptions from that naming: released servers know these calls by other names. Their
+   * requests are encoded like a relayed request.
+   */
   private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> RELEASED =
       Map.of(
           NodesGrpc.getListMethod(),

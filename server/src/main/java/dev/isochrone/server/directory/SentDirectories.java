@@ -19,14 +19,16 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * Keeps the directories that a controller has sent recently, and turns a new one into a difference
- * from one of them. Thread-safe.
+ * Shortens a controller's answers to nodes that fetch the directory. It keeps what the controller
+ * has sent recently, and a request names what its node has. The tables then travel as a delta, the
+ * {@link DirectoryAnnex} only if it has changed, and the rest, the <b>core</b>, as {@link
+ * Differences} of bytes. A node whose last answer is no longer known gets everything. Thread-safe.
  */
 public final class SentDirectories {
   /** The limit of each cache. It holds two of the largest directories. */
   private static final long BYTES_MAX = 64 << 20;
 
-  /** Every node fetches the directory once a minute. */
+  /** How long an unused entry is kept. Every node fetches the directory at least once a minute. */
   private static final Duration KEPT = Duration.ofMinutes(2);
 
   /** A server that has missed more changes of tables gets all tables. */
@@ -40,7 +42,7 @@ public final class SentDirectories {
   private final Function<FetchAnswer, ReceivedDirectory> encoded =
       new LastResult<>(ReceivedDirectory::of);
 
-  /** Most nodes of a region take the same step. */
+  /** Differences are cached, because most nodes of a region take the same step. */
   private final Cache<Step, Difference> differences = cache(Difference::getSerializedSize);
 
   private final Function<FetchedDirectory, FetchAnswer> withTables =
@@ -52,7 +54,10 @@ public final class SentDirectories {
   private final Function<FetchAnswer, ReceivedDirectory> encodedAnnexes =
       new LastResult<>(ReceivedDirectory::of);
 
-  /** By their checksums. Unlike Caffeine, this cache always admits the newest entry. */
+  /**
+   * The sets of tables that were sent, by their checksums. Unlike Caffeine, this cache always
+   * admits the newest entry.
+   */
   private final Map<Long, Collection<TableSpec>> tableSets =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)

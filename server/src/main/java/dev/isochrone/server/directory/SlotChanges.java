@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The layouts that splits and merges lead to. Controllers and nodes compute the same ones. Pure.
+ * Computes the layout of a region after a split or a merge. A split gives the upper half of a
+ * partition's slots to a new child. A merge returns all slots of a child to an ancestor.
+ * Controllers and nodes compute the same layouts. Pure.
  */
 public final class SlotChanges {
   private SlotChanges() {}
@@ -23,7 +25,10 @@ public final class SlotChanges {
     return moves.values().stream().flatMap(move -> move.copy().stream()).findAny();
   }
 
-  /** The layout with the child of a split that is still copying its rows, if there is one. */
+  /**
+   * The layout with the child of a split that is still copying its rows, if there is one. Such a
+   * child has the next free id.
+   */
   public static Layout withPlannedChild(Layout layout, Map<Integer, Move> moves) {
     return findCopy(moves)
         .filter(copy -> copy.taker() == layout.entries().size())

@@ -27,7 +27,10 @@ public final class TableSetWire {
 
   private TableSetWire() {}
 
-  /** Identifies the tables. A version would not: a directory that went back in time repeats it. */
+  /**
+   * A hash that identifies the tables. Their version would not do, because a directory that went
+   * back in time repeats versions.
+   */
   public static long checksum(TableSet tables) {
     return CHECKSUM.of(tables.byName().values());
   }

@@ -22,10 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a server with an empty disk is new. It is, once a majority of the
- * <em>other</em> members of each of its groups has noted its disk ({@link MemberDisks}). Two such
- * majorities share a member, so a second disk under the same name is refused. No answer is never a
- * yes.
+ * Finds out whether a server with an empty disk is new, or has lost its former disk. A server that
+ * has lost its disk has forgotten its votes, and must not vote again under the same name.
+ *
+ * <p>The server is new once a majority of the <em>other</em> members of each of its groups has
+ * noted its disk ({@link MemberDisks}). Two such majorities share a member, so a second disk under
+ * the same name is refused. A member that does not answer never counts as a yes.
  *
  * <p>Thread-safe; only {@link #await} blocks.
  */
@@ -33,7 +35,10 @@ public final class DiskAcceptance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskAcceptance.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  /** Others may start a little later without a message. */
+  /**
+   * The first warning about the wait comes after this time, because other members may just start a
+   * little later.
+   */
   public static final Duration LOG_DELAY = Duration.ofSeconds(10);
 
   public static final Duration LOG_INTERVAL = Duration.ofMinutes(1);

@@ -42,7 +42,9 @@ public record DiskReserve(Path dataDirectory, LongSupplier freeBytes) {
     }
   }
 
-  /** Takes the room, unless that was done or the server may need it. */
+  /**
+   * Writes the reserve, unless it exists, or the disk is so full that the server may need the room.
+   */
   public void refill() {
     if (file().toFile().length() == BYTES || freeBytes.getAsLong() < 4L * BYTES) {
       return;

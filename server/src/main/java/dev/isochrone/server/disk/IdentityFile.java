@@ -113,8 +113,9 @@ public final class IdentityFile {
   }
 
   /**
-   * Changes a property of the owner durably. The directory still opens with the configured one, but
-   * not with an earlier release, which does not know the new one.
+   * Changes a property of the owner durably, and keeps its first value under the prefix {@code
+   * configured.}. So the directory still opens with the configured value. An earlier release
+   * refuses it, because it sees only the new value.
    */
   public synchronized void change(String key, String value) throws IOException {
     if (!value.equals(property(key))) {
@@ -123,8 +124,10 @@ public final class IdentityFile {
   }
 
   /**
-   * Notes durably what the directory may contain, so that no release starts on it that can't read
-   * that. The first release only compares the region with its configuration, and shows both.
+   * Notes durably which formats the directory may contain, so that no release starts on it that
+   * can't read them. The first release knows no levels. It only compares the region with its
+   * configuration, and shows both if they differ. So the region gets a suffix, which makes that
+   * release stop and tell the operator what to do.
    */
   public synchronized void raiseFormatLevel(int level) throws IOException {
     if (level > formatLevel()) {

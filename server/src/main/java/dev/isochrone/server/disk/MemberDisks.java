@@ -9,9 +9,12 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The data directories of the other members of this server's Raft groups: the first one that each
- * member registered, permanently. Without its file, it knows no members and accepts none, because
- * this server's logs are older than the register. Thread-safe.
+ * A register of the data directories of the other members of this server's Raft groups. It keeps
+ * the first directory that each member has registered, permanently, so that a member which returns
+ * with another disk is recognised.
+ *
+ * <p>If the register's file is missing, no member is accepted: this server's logs are then older
+ * than the register, which can't know the members' first disks. Thread-safe.
  */
 public final class MemberDisks {
   private final Path file;
@@ -53,8 +56,8 @@ public final class MemberDisks {
   }
 
   /**
-   * The same on a thread of its own, for callers that must not wait for the disk. Members register
-   * only before their first start.
+   * Calls {@code register} on a thread of its own, for callers that must not wait for the disk. A
+   * thread for each call is enough, because members register only before their first start.
    */
   public CompletableFuture<Boolean> registerAsync(NodeId member, String instance) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();

@@ -89,7 +89,10 @@ final class AwsKmsWrappingKey implements WrappingKey {
         : Map.of("associatedData", HexFormat.of().formatHex(associatedData));
   }
 
-  /** A key that is disabled, or waits for its deletion, can come back: it is unavailable. */
+  /**
+   * Translates an error of KMS. A key that is disabled, or waits for its deletion, can come back,
+   * so it counts as unavailable and not as missing.
+   */
   private WrappingKeyException failure(SdkException e) {
     Kind kind = Kind.UNAVAILABLE;
     if (e instanceof NotFoundException) {

@@ -30,13 +30,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class DataKey {
 
-  /** The numbers of key and subkey. */
+  /** The bytes before a ciphertext, with the numbers of its key and subkey. */
   private static final int HEADER_BYTES = 8;
 
   /** How much longer a ciphertext is than its plaintext. */
   public static final int OVERHEAD_BYTES = HEADER_BYTES + AesGcm.OVERHEAD_BYTES;
 
-  /** Leaves room for 256 processes that draw the same number. */
+  /**
+   * A subkey is replaced after this many messages. That stays within the limit even if 256
+   * processes draw the same number.
+   */
   private static final long MESSAGES_PER_SUBKEY = 1L << 24;
 
   private static final int CACHED_SUBKEYS_MAX = 4_096;
@@ -104,7 +107,10 @@ public final class DataKey {
     }
   }
 
-  /** Identifies the result of {@link #wrap} under any wrapping key. It is no secret. */
+  /**
+   * The first bytes of a result of {@link #wrap}. They identify the data key, and are the same
+   * under any wrapping key. They are no secret.
+   */
   static Bytes fingerprintOf(Bytes wrapped) {
     return Bytes.wrap(
         Arrays.copyOf(wrapped.shared(), Math.min(FINGERPRINT_BYTES, wrapped.length())));

@@ -38,7 +38,7 @@ public final class Keyring {
     this(onUse, () -> {});
   }
 
-  /** The same with a listener for {@link #notePlainRowKeys}. */
+  /** Creates a keyring without keys, and with a listener for {@link #notePlainRowKeys}. */
   public Keyring(IntConsumer onUse, Runnable onPlainRowKeys) {
     this.onUse = onUse;
     this.onPlainRowKeys = onPlainRowKeys;
@@ -97,8 +97,9 @@ public final class Keyring {
   }
 
   /**
-   * Reports that the disk gets bytes under this key, or rows in plaintext. Blocks on the disk if it
-   * had nothing so old.
+   * Reports that the disk is about to get bytes under this key, or rows in plaintext for {@link
+   * #PLAIN}. The node notes the oldest key that its disk may have, so the call blocks on the disk
+   * if this key is older than the noted one.
    */
   public void noteUse(int id) {
     onUse.accept(id);

@@ -69,7 +69,10 @@ public record RegionKeys(
     return new RegionKeys(version + 1, wrappingKey, wrapped.tailMap(key), primary);
   }
 
-  /** Whether this is the next version, and has every key with which nodes may be writing. */
+  /**
+   * Whether these keys are a valid next version of the former ones. They must keep every key with
+   * which nodes may be writing: the former primary key and all later ones.
+   */
   public boolean follows(Optional<RegionKeys> former) {
     return former
         .map(keys ->
@@ -81,7 +84,9 @@ public record RegionKeys(
   }
 
   /**
-   * Whether these keys can be the former ones, or a later version of them that a disk can use.
+   * Whether a node may replace the former keys by these. They must be the same, or a later version
+   * that has not gone back in any respect, has retired no key that the disk may need, and has the
+   * same secret under each number that both have.
    *
    * @param oldestNeeded the oldest key that the disk may need; only asked if keys were retired
    */

@@ -70,9 +70,9 @@ final class VaultWrappingKey implements WrappingKey {
   }
 
   /**
-   * Vault takes "encrypt" on a missing key for its creation: it creates the key or denies the call,
-   * depending on the token. Only "decrypt" says that the key is missing, and needs no further
-   * right.
+   * Checks that the key exists, by asking Vault to decrypt an invalid text. Vault takes "encrypt"
+   * on a missing key for its creation: it creates the key or denies the call, depending on the
+   * token. Only "decrypt" says that the key is missing, and it needs no further right.
    */
   private void requireKey() throws WrappingKeyException {
     Answer answer = call("decrypt", Map.of("ciphertext", "not a ciphertext"));
@@ -130,7 +130,7 @@ final class VaultWrappingKey implements WrappingKey {
     }
   }
 
-  /** Drops the parser's message, which may quote a key. */
+  /** Parses Vault's answer. A failure drops the parser's message, which may quote a key. */
   private JsonNode parse(byte[] body) throws WrappingKeyException {
     try {
       return JSON.readTree(body);

@@ -149,7 +149,10 @@ public final class HttpEndpoint implements AutoCloseable {
     return listen(config, pages, open, access, Optional.empty());
   }
 
-  /** The same with a site, which checks its callers itself. */
+  /**
+   * Starts to listen, and passes requests for all other paths to a site, which checks its callers
+   * itself.
+   */
   public static HttpEndpoint listen(
       ListenConfig config,
       Map<String, HttpPage> pages,
@@ -253,6 +256,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
+  /** Passes a request to the site, and sends its answer. */
   private void visit(
       Channel connection, String path, FullHttpRequest request, CompletionStage<?> closed) {
     SSLSession session = sessionOf(connection);
@@ -297,7 +301,10 @@ public final class HttpEndpoint implements AutoCloseable {
     return secured == null ? null : secured.engine().getSession();
   }
 
-  /** A closed connection has no session. */
+  /**
+   * Whether the caller's certificate is revoked. With TLS, a missing session counts too: the
+   * connection has closed.
+   */
   private boolean isDistrusted(@Nullable SSLSession session) {
     return config.tls().isPresent() && (session == null || isRevoked(session));
   }

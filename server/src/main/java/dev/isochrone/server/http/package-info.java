@@ -1,6 +1,4 @@
-/**
- * HTTP pages of a server for monitoring and supervisors: metrics and health. Uses the JDK's server.
- */
+/** HTTP pages of a server for monitoring and supervisors: metrics and health. Uses Netty. */
 @NullMarked
 package dev.isochrone.server.http;
 

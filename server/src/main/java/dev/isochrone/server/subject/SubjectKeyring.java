@@ -40,7 +40,10 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private static final Duration RETRY_MIN = Duration.ofMillis(250);
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
-  /** Each subject adds this much to the time between two checks of a key: services bill calls. */
+  /**
+   * The time between two checks of a key is this much for each subject, because key services bill
+   * calls.
+   */
   private static final Duration CHECK_PACE = Duration.ofSeconds(3);
 
   /** With fewer subjects, keys are checked no more often than with this many. */
@@ -152,7 +155,10 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     }
   }
 
-  /** The subject may have been erased during the call. */
+  /**
+   * Keeps an unwrapped key, and schedules its next check, unless the subject was erased during the
+   * call.
+   */
   private synchronized void onLoaded(Subject subject, SubjectKey key) {
     problems.remove(subject.id());
     if (wanted(subjects.get(), subject.id()).isEmpty()) {

@@ -111,7 +111,10 @@ final class RegionDiskReader {
     return logs;
   }
 
-  /** Returns as many copies of the region as the partition with the most replicas has. */
+  /**
+   * Combines the replicas to whole copies of the region, as many as the partition with the most
+   * replicas has. Copy i takes the i-th replica of each partition, or its last one if it has fewer.
+   */
   List<RegionDump> copies() {
     int count = rows.values().stream().mapToInt(Map::size).max().orElse(0);
     List<RegionDump> copies = new ArrayList<>();

@@ -26,7 +26,10 @@ public interface Commands {
       return exitCode == 0;
     }
 
-    /** A drain is refused as invalid until the node that can take over has joined. */
+    /**
+     * Whether the command may succeed later. That includes a drain, which is refused as invalid
+     * until the node that can take over has joined.
+     */
     boolean isWorthRepeating() {
       return exitCode == LATER || exitCode == UNKNOWN || reason().endsWith("Start one there first");
     }
