@@ -187,6 +187,10 @@ public final class Access {
         region -> true);
   }
 
+  /**
+   * Whether a node's answer shows that it has the change. If the change ends this client's access,
+   * a refusal of its credentials shows that too.
+   */
   private static boolean obeys(Outcome<CallerInfo> answer, Change change) {
     return answer.fold(
         caller -> caller.policyVersion() >= change.policyVersion(),

@@ -48,8 +48,9 @@ final class AttemptRefusals {
   }
 
   /**
-   * Whether this refusal explains a failure better than a later attempt that expired unsent. A
-   * redirect to another region does not, because that region may be the cause.
+   * Whether to report this refusal instead of that of a later attempt which expired unsent. A
+   * redirect to another region is not worth reporting, because that region may be the cause of the
+   * delay.
    */
   static boolean namesCause(Refusal refusal) {
     return !refusal.equals(NOT_ASKED)

@@ -49,7 +49,7 @@ public final class AuditDownload {
             .build());
   }
 
-  /** The id of the node's chain. */
+  /** The id of the node's audit log, whose records form a chain of hashes. */
   public String chain() {
     return first.getChain();
   }
@@ -62,7 +62,7 @@ public final class AuditDownload {
     return first.getLastHash();
   }
 
-  /** What stands for the row key in this node's records. */
+  /** The hash by which this node's records name the row key that was given to {@code open}. */
   public String keyHash() {
     return first.getKeyHash();
   }

@@ -58,7 +58,7 @@ public final class Backups {
     return catalog(0);
   }
 
-  /** The same from a node that has at least this {@link Catalog#version}. */
+  /** Like {@code catalog()}, from a node that has at least this {@link Catalog#version}. */
   public Catalog catalog(long versionMin) throws RefusedException {
     Catalog catalog =
         client.askAnyNode(
@@ -75,8 +75,8 @@ public final class Backups {
 
   /**
    * Scans the stored documents of a table, or of the domain that the options name if it has
-   * residency by home. The table is one of the catalog, also a dropped one; the scan never reads a
-   * namesake.
+   * residency by home. The table must be from the catalog, and may be a dropped one. The scan never
+   * reads another table that has taken its name.
    */
   public RowScan scan(Catalog catalog, TableSpec table, ScanOptions options) {
     RowScan scan =
@@ -136,7 +136,12 @@ public final class Backups {
     return new Table(client, name).withId(id);
   }
 
-  /** Creates a table whose rows belong to the subjects of another one, given by its first id. */
+  /**
+   * Creates a table for restored rows, and waits until the nodes know it.
+   *
+   * @param subjectsOf the first id of the table whose subjects also cover the new table's rows; 0
+   * for none
+   */
   public TableSpec createCopy(TableSpec table, int subjectsOf)
       throws RefusedException, InterruptedException {
     TableSpec created =

@@ -28,8 +28,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's current cluster directory, refreshed on demand. Callers that need a newer directory
- * while one is being fetched wait for the same fetch. Thread-safe.
+ * The client's current cluster directory, and the {@link RoutingTable} that is derived from it.
+ * Thread-safe.
+ *
+ * <p>The directory is refreshed in two ways. A request that needs a newer one calls {@code fetch}
+ * and waits; concurrent callers share one fetch. Besides, refusals that hint at a failover or a
+ * moved partition start a refresh in the background, at a limited rate.
  */
 final class ClientDirectoryCache implements AutoCloseable {
   /** Long enough for several silent servers before one that answers. */
@@ -38,7 +42,10 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** While a region does not answer, the client asks this often whether its rows moved. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** While it misses its servers, the client asks this often whether partitions have changed. */
+  /**
+   * While servers are unreachable or don't lead, the client asks this often whether partitions have
+   * changed.
+   */
   private static final Duration LAYOUT_INTERVAL = Duration.ofSeconds(1);
 
   private final Channels channels;
@@ -102,7 +109,10 @@ final class ClientDirectoryCache implements AutoCloseable {
     return suspected;
   }
 
-  /** Takes a newer directory, and asks the suspected nodes last where a leader is needed. */
+  /**
+   * Takes the description's directory if it is newer. Nodes that the cluster suspects of having
+   * failed are no longer the first guess for a partition's leader.
+   */
   void onDescribed(ClusterDescription description) {
     description.directory().ifPresent(this::updateIfNewer);
     suspected = description.suspected();
@@ -162,6 +172,7 @@ final class ClientDirectoryCache implements AutoCloseable {
    * region that was lost or failed over can't say so itself, and neither can a node that has left.
    */
   void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {
+    // Whether the server's whole region may have failed. Only another region could tell that.
     boolean mayDepart =
         switch (refusal.code()) {
           case HOME_MOVING,
@@ -197,7 +208,9 @@ final class ClientDirectoryCache implements AutoCloseable {
     return true;
   }
 
-  /** The next node outside the server's region; empty if one was just asked. */
+  /**
+   * The next node in turn outside the server's region; empty if such a node was asked a moment ago.
+   */
   private synchronized Optional<Endpoint> nodeToAsk(Endpoint server, Ticker ticker) {
     if (nextCheck != null && !nextCheck.isExpired()) {
       return Optional.empty();

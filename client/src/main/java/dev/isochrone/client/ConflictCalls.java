@@ -81,7 +81,11 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
         .conflict();
   }
 
-  /** An id is a format byte and a {@link ConflictId}, whose key stays in its residency domain. */
+  /**
+   * The nodes that may be asked about a conflict. Its id is a format byte and a {@link ConflictId},
+   * which contains the row's key. So with residency by home, the id goes only to that row's
+   * replicas.
+   */
   private List<Address> nodesThatMayHold(Bytes id) throws RefusedException {
     TableSpec spec = client.findLiveOrKept(table);
     if (!spec.placement().isResidentByHome() || id.isEmpty()) {
@@ -96,6 +100,11 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
     }
   }
 
+  /**
+   * Settles all open conflicts, the oldest write first. Records of lost transactions can be
+   * dropped, but are only counted instead of replayed, because single rows would tear their
+   * transactions.
+   */
   SettledConflicts settleAll(Settlement settlement) throws RefusedException, InterruptedException {
     List<Lost> open = new ArrayList<>();
     int ofTransactions = 0;

@@ -31,8 +31,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a {@link FailoverSurvey} that concerns transactional tables. Their heirs return to
- * the cut, the last time up to which they have all transactions whole. Pure.
+ * The part of a {@link FailoverSurvey} that concerns transactional tables. Pure.
+ *
+ * <p>The heirs of such tables return to the cut, the last time up to which they have all
+ * transactions whole. So they lose two kinds of writes: those that they have not received, and
+ * those after the cut, which they <b>revert</b>. This class predicts the cut, builds the queries
+ * with which the heirs count what they would revert, and adds up both kinds.
  */
 final class CutSurvey {
   private final FailoverSurvey survey;
@@ -56,13 +60,21 @@ final class CutSurvey {
     this.cut = begun.withTime(survey.keepsAll() ? HlcTimestamp.MAX : leastResolved());
   }
 
-  /** The directory may be from before or after the failover. */
+  /**
+   * Whether the cut concerns a table: it is transactional, and has rows of the failed region. The
+   * directory may be from before or after the failover, so rows that the failover has taken count
+   * too.
+   */
   private boolean isCut(TableSpec table, Cut begun) {
     return table.attributes().isTransactional()
         && TableHomes.of(survey.directory(), table).stream()
             .anyMatch(home -> home.region().equals(failed) || begun.hasTaken(home.former()));
   }
 
+  /**
+   * The expected cut: the least resolved timestamp of the failed region in any partition of the
+   * heirs. MIN if a partition has not answered.
+   */
   private HlcTimestamp leastResolved() {
     return inherited.keySet().stream()
         .flatMap(heir ->
@@ -81,7 +93,10 @@ final class CutSurvey {
         .filter(from -> from.origin().origin().equals(survey.failed().origin()));
   }
 
-  /** The time after which the heirs revert the table's writes; MIN if it is not known. */
+  /**
+   * The time after which the heirs revert the table's writes; MIN if it is not known, and MAX if
+   * they revert nothing of this table.
+   */
   HlcTimestamp time(TableName table) {
     return find(table).flatMap(any -> cut.at()).orElse(HlcTimestamp.MAX);
   }
@@ -118,7 +133,10 @@ final class CutSurvey {
     return queries;
   }
 
-  /** Joins the counts of the failed region and of the heirs. */
+  /**
+   * Adds up the writes that the heirs lack and those that they revert. Commits over regions that
+   * the heirs complete are not lost, and are left out.
+   */
   Losses losses(
       Collection<UnreceivedWrites> unreceived, Map<RevertedQuery, RevertedWrites> reverted) {
     Set<Long> completed =
@@ -146,6 +164,7 @@ final class CutSurvey {
 
   /** The lost commits. */
   final class Losses {
+    /** Whether the leader of every partition of the heirs has counted completely. */
     private final List<CommitWrites> lost;
     private final boolean haveHeirsCounted;
 
@@ -154,7 +173,10 @@ final class CutSurvey {
       this.haveHeirsCounted = haveHeirsCounted;
     }
 
-    /** The lost writes of a table, given those that its heirs lack. */
+    /**
+     * The lost writes of a table. For a table that the cut does not concern, these are just the
+     * {@code unreceived} writes, which its heirs lack.
+     */
     Loss writes(TableName name, Loss unreceived) {
       Loss none = new Loss(0, Optional.empty(), unreceived.isExact() && haveHeirsCounted);
       return find(name)
@@ -190,7 +212,7 @@ final class CutSurvey {
     }
   }
 
-  /** Names what can tear transactions. */
+  /** Returns a warning for each circumstance in which this failover can tear transactions. */
   List<String> warnings() {
     if (inherited.isEmpty()) {
       return List.of();

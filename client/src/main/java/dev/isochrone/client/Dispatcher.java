@@ -96,7 +96,8 @@ final class Dispatcher implements AutoCloseable {
   }
 
   /**
-   * Acquires a permit for a request in flight, which releases it at its end; false if none is free.
+   * Acquires a permit for a request in flight; false if none is free. The request releases the
+   * permit when it ends.
    */
   boolean admit() {
     return inFlight.tryAcquire();

@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of a table with residency by home: one scan for each domain in turn. Not thread-safe.
+ * The pages of a scan over a table with residency by home. Each row of such a table stays in the
+ * residency domain of its home, so no node has all rows. This class therefore runs one scan for
+ * each domain in turn, and keeps its position in a {@link DomainToken}. Not thread-safe.
  */
 final class DomainPages implements RowScan.Pages {
   private final Supplier<Directory> directory;
@@ -76,7 +78,10 @@ final class DomainPages implements RowScan.Pages {
     return new ScanPage<>(page.header(), page.rows(), from.after(page.resume(), domains));
   }
 
-  /** Nodes check this only within a domain, because the next domain begins without their token. */
+  /**
+   * Refuses to go on if another table has taken the name since the first page. Nodes check this
+   * only within a domain, because the scan of the next domain begins without their token.
+   */
   private void requireSameTable(Bytes resume) throws RefusedException {
     TableSpec present = directory.get().table(table.name()).orElse(table);
     if (present.id() != table.id() && !resume.equals(options.resume())) {

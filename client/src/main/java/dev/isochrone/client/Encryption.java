@@ -68,6 +68,7 @@ public final class Encryption {
     return introduce(now, now.status().primary() + 1, /* wrappingKey= */ "", without);
   }
 
+  /** Adds a key, and makes it the primary key once the nodes have it. */
   private EncryptionStatus introduce(Answer now, int key, String wrappingKey, Set<String> without)
       throws RefusedException, InterruptedException {
     Answer added =
@@ -115,6 +116,9 @@ public final class Encryption {
   /** A status, and the node that gave it. */
   private record Answer(Address node, EncryptionStatus status) {}
 
+  /**
+   * Sends a change to the node of an earlier answer, and waits until all nodes have the new keys.
+   */
   private <Q> Answer change(
       Answer before, MethodDescriptor<Q, KeyChangeAnswer> method, Q request, Set<String> without)
       throws RefusedException, InterruptedException {
@@ -140,7 +144,10 @@ public final class Encryption {
     }
   }
 
-  /** Asks one node after another. Each gets the whole timeout, because it waits for the others. */
+  /**
+   * Asks one node after another for the region's keys. Each node gets the whole timeout, because it
+   * waits for the other nodes before it answers.
+   */
   private Answer ask(Region region) throws RefusedException {
     Iterator<NodeEntry> nodes = client.findRegion(region).nodes().values().iterator();
     while (true) {

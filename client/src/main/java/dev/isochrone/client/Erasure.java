@@ -41,11 +41,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Erases the rows of a prefix in one home region after the other. Not thread-safe. */
+/**
+ * Erases the rows whose keys begin with a prefix. Not thread-safe.
+ *
+ * <p>If other objects depend on the table, such as indexes or foreign keys, one node does all the
+ * work ({@code cascade}). Otherwise this class erases the rows in one home region after the other.
+ * It then records the erasure in the table {@code backups.erasures}, so that restores leave the
+ * rows out. It writes that record in two forms: by the table's identity, and by its name, as
+ * release 0.3.0 reads it.
+ */
 final class Erasure {
   private static final long RETRY_MILLIS = 100;
 
-  /** Each pass that meets a move of homes is repeated. */
+  /** A pass over all homes is repeated if homes move during it, up to this many passes. */
   private static final int PASSES_MAX = 5;
 
   static final Duration CASCADE_WAIT = Duration.ofHours(1);
@@ -53,7 +61,13 @@ final class Erasure {
   private final IsochroneClient client;
   private final TableSpec table;
   private final Key prefix;
+  /**
+   * The home versions that the present pass has seen. More than one means that homes have moved.
+   */
   private final Set<Integer> homeVersions = new HashSet<>();
+  /**
+   * The related tables, such as restored copies, that keep their rows, as the nodes report them.
+   */
   private final Set<Long> spared = new TreeSet<>();
   private long rows;
   private HlcTimestamp last = HlcTimestamp.MIN;
@@ -77,7 +91,8 @@ final class Erasure {
     boolean needsName = isRestoredWithoutAncestry();
     eraseEverywhere();
     if (!table.placement().locality().isHomed() && table.attributes().hasHistory()) {
-      // Backups date a version by its arrival, which can be after the first pass.
+      // Backups date a multi-master version by its arrival in a region, which can be after the
+      // first pass. A second pass gives the erasure a later time than all these arrivals.
       eraseEverywhere();
     }
 
@@ -89,7 +104,9 @@ final class Erasure {
       var unused = records.with(WriteConcern.ALL).put(key, byName);
     } else if (earlier.stream()
         .allMatch(row -> row.fields().containsKey(ErasureRecord.IS_DUPLICATE))) {
-      // Any other earlier row may be the only record of an erasure in a namesake.
+      // Marks the record by name as needed only by 0.3.0. An earlier record without that mark is
+      // not overwritten, because it may be the only record of an erasure in another table of this
+      // name.
       var unused =
           records
               .with(WriteConcern.ALL)
@@ -98,7 +115,10 @@ final class Erasure {
     return new Table.Erased(rows, last);
   }
 
-  /** Leaves the work to a node: one of the client's region, if that may have the rows. */
+  /**
+   * Lets a node erase the rows with all that depends on them. It asks a node of the client's region
+   * if that region may hold the rows, and else one of their home.
+   */
   Table.Erased cascade(boolean isPreview) throws RefusedException {
     Directory directory = client.directory();
     Region home = homes(directory).stream().findFirst().orElse(client.region());
@@ -144,7 +164,10 @@ final class Erasure {
                 Document.from(scope).with(Document.of(Map.of(ErasureScope.TIME, last.packed()))));
   }
 
-  /** Only its name relates a table that was restored below format level 4 to its backup. */
+  /**
+   * Whether the table was restored below format level 4, and so has no record of its origin. Only
+   * its name then relates it to its backup, so restores need the erasure's record by name.
+   */
   private boolean isRestoredWithoutAncestry() throws RefusedException {
     if (table.attributes().ancestry().isRestored()
         || client.directory().table(BackupTables.STATE).isEmpty()) {
@@ -181,7 +204,10 @@ final class Erasure {
         .asException();
   }
 
-  /** The prefix is a part of keys, so it goes only to domains that may have them. */
+  /**
+   * The home regions to which the erasure goes. The prefix contains key values, so it is sent only
+   * to residency domains that may have such keys.
+   */
   private Collection<Region> homes(Directory directory) throws RefusedException {
     TableSpec present = directory.table(table.id()).orElse(table);
     Optional<RangeLocation.PartitionKey> only =

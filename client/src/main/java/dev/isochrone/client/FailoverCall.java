@@ -21,8 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Sends a request to one server after another until one answers. The request must be idempotent,
- * except for {@link #sendOnce}. Not thread-safe.
+ * Sends a request to one server after another until one answers. This is unrelated to the failover
+ * of a region. The request must be idempotent, except for {@link #sendOnce}. Used once; not
+ * thread-safe.
+ *
+ * @param <Q> the request's message
+ * @param <A> the answer's message
+ * @param <V> the parsed answer
  */
 final class FailoverCall<Q, A, V> {
   /**
@@ -103,6 +108,8 @@ final class FailoverCall<Q, A, V> {
       UnaryCall<Q, A> call =
           UnaryCall.send(
               channels.to(servers.get(next)), method, request, timeout, reply(servers, next));
+      // A request that can't be repeated keeps its whole timeout once it is sent. Until then, it
+      // may still be given up in favour of the next server.
       if (!isRepeatable && !isLast) {
         var unused =
             channels

@@ -31,9 +31,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Concludes from the nodes' status what a failover loses. Pure.
+ * Works out which writes the failover of a region would lose, for a {@link FailoverPreview}. Pure.
+ *
+ * <p>The nodes' status tells how far each heir has received the failed region's changes. From that,
+ * {@link #queries} builds a question for each partition of the failed region, which counts the
+ * writes that the heirs lack if it still answers. The caller sends the questions, and passes the
+ * answers to {@code preview}. {@link CutSurvey} adds the writes that the heirs would revert in
+ * transactional tables.
  *
  * @param failed a region of the directory
+ * @param plan the heir of each table, as the controllers have chosen it
  * @param nodes those that answered
  * @param keepsAll whether the heirs revert nothing
  */
@@ -43,10 +50,10 @@ public record FailoverSurvey(
     FailoverPlan plan,
     List<NodeStatus> nodes,
     boolean keepsAll) {
-  /** The replica of a partition that knows most, and its node. */
+  /** The replica of a partition that knows most, and its node: the leader if it has answered. */
   record Source(NodeId node, ReplicaStatus replica) {}
 
-  /** The survey for a failover that loses transactions whole. */
+  /** The survey for a normal failover, in which the heirs revert the transactions after the cut. */
   public FailoverSurvey(
       Directory directory, RegionEntry failed, FailoverPlan plan, List<NodeStatus> nodes) {
     this(directory, failed, plan, nodes, /* keepsAll= */ false);
@@ -62,16 +69,19 @@ public record FailoverSurvey(
     return queries;
   }
 
-  /** The same for the partitions of heirs of transactional tables. */
+  /**
+   * For each partition of the heirs of transactional tables: the question what it would revert, and
+   * the node to ask.
+   */
   public Map<RevertedQuery, NodeId> revertedQueries() {
     return new CutSurvey(this).queries();
   }
 
   /**
-   * The preview.
+   * Builds the preview from the status and the counts.
    *
    * @param counts the answers to {@link #queries} that arrived, by partition
-   * @param reverted those to {@link #revertedQueries}
+   * @param reverted the answers to {@link #revertedQueries} that arrived
    */
   public FailoverPreview preview(
       Map<Integer, UnreceivedWrites> counts, Map<RevertedQuery, RevertedWrites> reverted) {
@@ -117,8 +127,8 @@ public record FailoverSurvey(
   }
 
   /**
-   * Adds those tables that are dropped and kept. They are failed over too, and can hold the cut
-   * back.
+   * Returns the directory with those of the tables that are dropped and kept, which a client's
+   * directory lacks. They are failed over too, and can hold the cut back.
    */
   static Directory withDropped(Directory known, Collection<TableSpec> tables) {
     SortedMap<TableName, TableSpec> all = new TreeMap<>(known.tables());
@@ -140,7 +150,10 @@ public record FailoverSurvey(
         known.relocation());
   }
 
-  /** Another order may have come first, or a change of the directory just before this order. */
+  /**
+   * The table with the heir that it really got. That can differ from the plan, because another
+   * failover order, or a change of the directory, may have come just before this order.
+   */
   private FailoverPlan.TableHeir withHeirOf(Directory later, FailoverPlan.TableHeir table) {
     Integer failedOverAt = later.overrides().versions().failovers().get(failed.region());
     return later.table(table.table()).stream()
@@ -179,6 +192,10 @@ public record FailoverSurvey(
         .toList();
   }
 
+  /**
+   * Whether all partitions of a new home have the former home's freeze of this home version, and
+   * with it all earlier writes.
+   */
   private boolean hasFreeze(Region home, Region former, int version) {
     return partitions(home).stream()
         .allMatch(partition ->
@@ -213,7 +230,10 @@ public record FailoverSurvey(
         .collect(Collectors.toSet());
   }
 
-  /** Lacks the heir's partitions that did not answer. */
+  /**
+   * For each partition of an heir, the last change that it has of the failed region's partition
+   * {@code from}. Partitions that did not answer are left out.
+   */
   private Map<Integer, Long> positions(Region heir, int from) {
     Map<Integer, Long> positions = new HashMap<>();
     for (PartitionEntry partition : partitions(heir)) {
@@ -233,6 +253,10 @@ public record FailoverSurvey(
         .min(Comparator.naturalOrder());
   }
 
+  /**
+   * The writes to a table that its heirs lack. The count is not exact if writes of an earlier
+   * failed region, or of an unknown partition, may be missing from it.
+   */
   private FailoverPreview.Loss unreceived(
       FailoverPlan.TableHeir table, Map<Integer, UnreceivedWrites> counts) {
     FailoverPreview.Loss uncounted =
@@ -243,7 +267,10 @@ public record FailoverSurvey(
         : loss(table.table(), counts).plus(uncounted);
   }
 
-  /** The failed region may have split a partition since it last reached the others. */
+  /**
+   * Whether the failed region reports a partition that the directory lacks. It may have split a
+   * partition since it last reached the other regions.
+   */
   private boolean hasUnknownPartition() {
     return nodes.stream()
         .filter(node -> node.region().equals(failed.region()))
@@ -338,7 +365,10 @@ public record FailoverSurvey(
         .findAny();
   }
 
-  /** A follower may not have applied the last acknowledged writes. */
+  /**
+   * Whether a partition's leader has answered. Only then is a count exact, because a follower may
+   * not have applied the last acknowledged writes.
+   */
   boolean hasLeader(Region region, int partition) {
     return source(region, partition)
         .filter(source -> source.replica().leadership().leads())

@@ -159,6 +159,10 @@ public final class Failovers {
     }
   }
 
+  /**
+   * Asks the controllers what an open cut waits for. It sends a dry run that claims to be planned
+   * at home version 0, before the failover, so the controllers only report on that failover.
+   */
   private Optional<String> cutWaitsFor(Region region, List<NodeEntry> nodes)
       throws InterruptedException {
     try { // A request that was planned before the failover only asks.
@@ -236,7 +240,10 @@ public final class Failovers {
         nodes);
   }
 
-  /** Asks the controllers while the failed region's nodes still have time to answer. */
+  /**
+   * Collects the nodes' status and the controllers' plan. The failed region's nodes are asked first
+   * and awaited last, so that their timeout passes while the other calls run.
+   */
   private FailoverSurvey survey(FailoverOrder order) throws RefusedException, InterruptedException {
     Region region = order.region();
     Collection<CompletableFuture<NodeStatus>> ofFailed =
@@ -292,7 +299,8 @@ public final class Failovers {
   }
 
   /**
-   * Sends each node its queries one by one, because it counts on one thread, with a short queue.
+   * Sends the queries to their nodes. Each node gets its queries one by one, because it counts on
+   * one thread, with a short queue.
    */
   private static <Q, V> Map<Q, CompletableFuture<V>> count(
       Directory directory, Map<Q, NodeId> queries, Function<Q, FailoverCall<?, ?, V>> calls) {
@@ -386,7 +394,10 @@ public final class Failovers {
         nodes);
   }
 
-  /** Waits for the client's timeout at most: the change has happened, whatever the nodes know. */
+  /**
+   * Waits until the nodes have this home version. It returns quietly after the client's timeout,
+   * because the change has happened, whatever the nodes know.
+   */
   private void awaitHomes(List<NodeEntry> nodes, int version) throws InterruptedException {
     TimeLimit deadline = client.newDeadline();
     while (!deadline.isExpired()

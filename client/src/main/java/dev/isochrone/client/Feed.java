@@ -34,11 +34,14 @@ import java.util.Set;
 /**
  * The changes of a table, page by page. It holds nothing at any server, so it needs no closing. It
  * follows its table through renames. Not thread-safe.
+ *
+ * <p>Each page ends with a token, from which any node in a region that holds the rows can continue.
  */
 public final class Feed {
   private static final long RETRY_MILLIS = 100;
   private static final Duration PREFERRED_FOR = Duration.ofSeconds(30);
 
+  /** The refusals of a node that may soon be able to answer. */
   private static final Set<RefusalCode> PASSING =
       Set.of(RefusalCode.NOT_READY, RefusalCode.OVERLOADED);
 
@@ -48,6 +51,7 @@ public final class Feed {
   private TableName table;
   private Optional<FollowedTable> followed = Optional.empty();
   private FeedStart start;
+  /** Whether documents of SQL's tables have their columns; otherwise they are as stored. */
   private boolean isByColumn = true;
 
   /** The node that has answered last is asked first, until a nearer one gets another chance. */
@@ -78,14 +82,14 @@ public final class Feed {
   /**
    * Returns the next page. If no change comes within a second, the page has none.
    *
-   * @throws RefusedException {@code HISTORY_GONE} if changes are missing. After a refusal that can
-   *     pass, the next call continues at the same place
+   * @throws RefusedException {@code HISTORY_GONE} if changes are missing. After a temporary
+   * refusal, the next call continues at the same place
    */
   public FeedPage next() throws RefusedException, InterruptedException {
     return next(FeedRequest.CHANGES_MAX);
   }
 
-  /** The same with at most this many changes. */
+  /** Like {@link #next()}, with at most this many changes. */
   public FeedPage next(int changesMax) throws RefusedException, InterruptedException {
     return next(changesMax, FeedRequest.WAIT_MAX);
   }
@@ -122,6 +126,10 @@ public final class Feed {
     start = other;
   }
 
+  /**
+   * Reads a page. A permanent refusal may mean that the table was renamed, so the method then looks
+   * up its present name and tries again. It gives up once the same name was refused twice.
+   */
   private FeedPage next(int changesMax, Duration waitMax)
       throws RefusedException, InterruptedException {
     for (boolean isFirst = true; ; isFirst = false) {
@@ -142,7 +150,7 @@ public final class Feed {
     }
   }
 
-  /** The name on which the nodes agree. */
+  /** Waits until the nodes agree with this client on the table's present name, and returns it. */
   private TableName awaitName(FollowedTable identity) throws InterruptedException {
     client.awaitDirectory(
         directory -> identity.nameIn(directory).equals(identity.nameIn(client.directory())));
@@ -173,7 +181,10 @@ public final class Feed {
     }
   }
 
-  /** A node of release 0.4.0 ignores the homes that a scope leaves out. */
+  /**
+   * Refuses a page that has changes of the homes that the scope leaves out. A node of release 0.4.0
+   * ignores that part of a scope, which its token shows.
+   */
   private void requireOwnScope(FeedPage page) throws RefusedException {
     if (!scope.withoutHomes().isEmpty()
         && tokenOf(page).scope() != scope.fingerprint(client.directory().cluster().id())) {
@@ -187,7 +198,10 @@ public final class Feed {
     return FieldPath.of("token").decode(ProtoBytes.toProto(page.token()), FeedToken::decode);
   }
 
-  /** Each region has its own history, so the others are asked if one lacks changes. */
+  /**
+   * Asks for a page. Each region has its own history, so after {@code HISTORY_GONE} each candidate
+   * is asked on its own. If all refuse, a temporary refusal is reported in preference to that one.
+   */
   private FeedPage ask(FeedRequest request, TimeLimit deadline) throws RefusedException {
     List<Endpoint> nodes = candidates();
     try {
@@ -219,6 +233,8 @@ public final class Feed {
       throws RefusedException {
     var message = FeedWire.toProto(request).toBuilder();
     message.getHeaderBuilder().setSqlColumns(isByColumn);
+    // If all candidates are in one region, the request names it. A feed of a multi-master table
+    // that starts at a moment must continue the copy that was read at that moment.
     for (RegionEntry region : client.directory().regions().values()) {
       if (nodes.stream().allMatch(node -> region.nodes().containsKey(node.node()))) {
         message.setCopyRegion(region.region().name());
@@ -250,7 +266,10 @@ public final class Feed {
         .toList();
   }
 
-  /** The client's directory lacks dropped tables, so any node may have those. */
+  /**
+   * The nodes that may have the rows. The client's directory lacks dropped tables, so any node may
+   * have such a table.
+   */
   private List<Endpoint> holders() throws RefusedException {
     if (table.namespace().equals(Dropped.NAMESPACE)) {
       return dispatcher.directories().routingTable().allNodes(dispatcher.nextRotation());

@@ -27,8 +27,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Consumer groups: feeds whose positions are stored in the database. Each group is the table {@code
- * feed_groups.NAME}; drop that to drop the group. Thread-safe.
+ * Consumer groups: feeds whose positions are stored in the database. A group divides its feed into
+ * <b>shards</b>, each with its own position, and its members share these among themselves. Each
+ * group is the table {@code feed_groups.NAME}; drop that to drop the group. Thread-safe.
  */
 public final class FeedGroups {
   private final IsochroneClient client;
@@ -122,7 +123,10 @@ public final class FeedGroups {
     return client.feed(feed.table(), feed.scope(), start).open();
   }
 
-  /** The group's home is the client's region, if that may hold the feed's rows. */
+  /**
+   * Defines the group's table. Its positions contain keys, so it gets the residency domain of the
+   * feed's rows. Its home is the client's region, if that is in the domain.
+   */
   private TableSpec define(String name, Definition feed) throws RefusedException {
     Directory directory = client.directory();
     TableSpec table = client.findTable(feed.table());

@@ -37,10 +37,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a transaction to the node that coordinates it, its gateway. The first request chooses
- * the node: the leader of the first row if possible, and only one inside the residency domains of
- * all tables named so far. That request may go to one node after another, because the caller has
- * seen nothing yet. Not thread-safe.
+ * Connects a transaction to the node that coordinates it, its gateway. Not thread-safe.
+ *
+ * <p>The first request chooses the node: the leader of the first row if possible, and only a node
+ * inside the residency domains of all tables named so far. That request may go to one node after
+ * another, because the caller has seen nothing yet. Later requests stay with that node.
+ *
+ * <p>If a later statement names rows that the gateway may not see, {@code add} refuses it. The next
+ * attempt of the transaction knows those tables from its start, and so chooses a fitting node.
  */
 final class GatewayConnection {
   private static final Refusal NO_COMMON_REGION =
@@ -55,6 +59,7 @@ final class GatewayConnection {
 
   private final Dispatcher dispatcher;
   private final Transaction.Options options;
+  /** Whether the transaction locks every row that it gets or writes, as repetitions do. */
   private final boolean locksAll;
   private final Set<TableName> tables = new HashSet<>();
 
@@ -138,6 +143,9 @@ final class GatewayConnection {
                 .formatted(stream.node().node(), table)));
   }
 
+  /**
+   * Whether a node's region may hold all tables so far, and is in the domains of all rows so far.
+   */
   private boolean mayCoordinate(Endpoint node) {
     Directory directory = routes().directory();
     return directory.regions().values().stream()
@@ -227,7 +235,8 @@ final class GatewayConnection {
   private TransactionAnswer exchange(
       TransactionStream via, List<Statement> statements, TimeLimit deadline) {
     TransactionAnswer answer = via.exchange(statements, deadline);
-    // If a transaction ends right after a statement, the next one learns why.
+    // The transaction counts as ended only by a refusal that says so, or by a commit or rollback.
+    // If it ends at the node right after a successful statement, the next statement learns why.
     Statement last = statements.get(statements.size() - 1);
     boolean isEnded =
         answer.hasRefused() ? !answer.getOpen() : last.hasCommit() || last.hasRollback();
@@ -252,7 +261,10 @@ final class GatewayConnection {
     }
   }
 
-  /** Rolls back an open transaction. If the gateway does not answer, the end of the stream does. */
+  /**
+   * Rolls back an open transaction. If the gateway does not answer, the stream is closed, which
+   * also makes the node roll back.
+   */
   void rollBack(TimeLimit deadline) {
     if (stream != null) {
       var unused = exchange(stream, List.of(ROLLBACK), deadline);

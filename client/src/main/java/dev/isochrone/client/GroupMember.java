@@ -48,6 +48,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
+ * <p>Each member rewrites its own row in the group's table every second, as a sign of life, and the
+ * living members divide the shards ({@link GroupShares}). A shard has no lock. A commit succeeds
+ * only if the shard's stored position is still the one from which the batch was read.
+ *
  * <p>Not thread-safe. It has a thread for its signs of life, and one for each shard that it reads.
  */
 public final class GroupMember implements AutoCloseable {
@@ -91,8 +95,8 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /**
-     * Moves the group and runs the effects in one transaction, so each change takes effect once.
-     * That also holds if this throws: poll again in any case.
+     * Moves the group past this batch and runs the effects in one transaction, so each change takes
+     * effect once. That also holds if this throws: poll again in any case.
      *
      * @return false if another member was first, or the group was reset; the effects did not run
      */
@@ -122,7 +126,10 @@ public final class GroupMember implements AutoCloseable {
 
   private final Map<Integer, Feed> idleFeeds = new HashMap<>();
 
-  /** Where shards have reached the end of a table that was replaced. */
+  /**
+   * The positions at which shards have reached the end of a table that was replaced. A poll reports
+   * that end only once all of this member's shards have reached it.
+   */
   private final Map<Integer, Position> ended = new HashMap<>();
 
   private volatile Set<Integer> shards = Set.of();
@@ -218,6 +225,7 @@ public final class GroupMember implements AutoCloseable {
     return Optional.of(batch);
   }
 
+  /** Whether a read was refused because the table of its token is no longer in use. */
   private boolean isAtEnd(Read read) throws RefusedException {
     Optional<FeedToken> token = read.from.findToken();
     return read.page.join() instanceof Outcome.Refused<FeedPage> refused
@@ -226,7 +234,10 @@ public final class GroupMember implements AutoCloseable {
         && client.refreshDirectory().table(token.get().tableId()).isEmpty();
   }
 
-  /** The stored positions decide, because a commit can fail or have an unknown outcome. */
+  /**
+   * Reads the stored positions of this member's shards. Each poll starts from these, because a
+   * commit can fail or have an unknown outcome.
+   */
   private Map<Integer, Position> findPositions() throws RefusedException {
     Map<Key, Position> all = group.positions();
     Map<Integer, Position> own = new TreeMap<>();

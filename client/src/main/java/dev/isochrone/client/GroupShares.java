@@ -14,8 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Decides from the members' signs of life which shards one member takes. It compares no clocks.
- * Members can disagree for a moment; then only one of them can commit a batch. Not thread-safe.
+ * Decides which shards of a consumer group one member takes. Not thread-safe.
+ *
+ * <p>A member shows that it lives by rewriting its row. It counts as silent once this member has
+ * seen the same version of that row for {@code SILENCE_MAX}, so no clocks are compared. The shards
+ * are dealt out in turn to the living members, in the order of their keys. Members can disagree for
+ * a moment; then only one of them can commit a batch.
  */
 final class GroupShares {
   static final Duration SILENCE_MAX = Duration.ofSeconds(6);
@@ -36,7 +40,8 @@ final class GroupShares {
   /**
    * What follows from one look at the members.
    *
-   * @param silent their rows shall be deleted
+   * @param shards those that this member takes
+   * @param silent the members that have stopped, whose rows the caller deletes
    */
   record Share(Set<Integer> shards, List<Key> silent) {}
 

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads and writes the rows of a consumer group. All reads are strong. Thread-safe. */
+/**
+ * Reads and writes the table of a consumer group. It has one row with the feed's definition, one
+ * with the position of each shard, and one for each member. All reads are strong. Thread-safe.
+ */
 record GroupTable(IsochroneClient client, Table table) {
   private static final KeyForm DEFINITION = new KeyForm.Typed(GroupRows.DEFINITION);
 
@@ -78,7 +81,10 @@ record GroupTable(IsochroneClient client, Table table) {
     client.transact(transaction -> reset(transaction, feed, start));
   }
 
-  /** Each shard gets a token, which no other table accepts. */
+  /**
+   * Writes the definition, and puts each shard at the start. A position is a token and not a time,
+   * because a token has the table's id, so no other table of that name accepts it.
+   */
   private void reset(Transaction transaction, Definition feed, FeedToken start)
       throws RefusedException {
     TableIdentity identity = FollowedTable.of(client, feed.table(), start).identity();
@@ -125,11 +131,12 @@ record GroupTable(IsochroneClient client, Table table) {
     return members;
   }
 
+  /** Writes a member's row, whose new version is its sign of life. */
   void beat(Key member) throws RefusedException {
     table.put(new KeyForm.Typed(member), Document.EMPTY);
   }
 
-  /** A member that lives returns with its next beat. */
+  /** Deletes a member's row. If the member is still alive, its next beat creates the row again. */
   void remove(Key member) throws RefusedException {
     table.delete(new KeyForm.Typed(member));
   }

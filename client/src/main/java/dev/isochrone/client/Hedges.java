@@ -12,11 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the hedges of gets that are still unanswered when they are due. Most are not, so all share
- * one timer. Thread-safe.
+ * Sends hedges when they are due. A <b>hedge</b> is a second copy of a slow get, which goes to
+ * another replica. Most gets are answered before their hedge is due, so all share one timer that
+ * checks them every few milliseconds. Thread-safe.
  */
 final class Hedges {
-  /** A get that is added while the timer runs waits at most this much too long. */
+  /**
+   * The longest pause of the timer. So a hedge that is added while the timer is set is at most this
+   * late.
+   */
   private static final long TICK_NANOS_MAX = Duration.ofMillis(2).toNanos();
 
   private record Planned(long dueNanos, Future<?> get, Runnable send) {}

@@ -13,9 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Concludes from the nodes' answers whether a new home serves moved rows. Pure.
+ * Tells whether the new home of moved rows serves them yet. It does once each of its partitions has
+ * a leader that knows of the move, and has received the freeze of each former home, which follows
+ * that home's last writes. Pure.
  *
  * @param directories those of the new home's nodes that answered
+ * @param nodes the status of the new home's nodes that answered
  */
 record HomeArrival(HomeMove move, Map<NodeId, Directory> directories, List<NodeStatus> nodes) {
 

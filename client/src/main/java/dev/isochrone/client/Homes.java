@@ -128,7 +128,7 @@ public final class Homes {
     return listing("").history();
   }
 
-  /** The same without the moves in other tables. */
+  /** Like {@code history()}, without the moves in other tables. */
   public List<HomeChange> history(TableName table) throws RefusedException {
     return listing(table.toString()).history();
   }
@@ -179,7 +179,10 @@ public final class Homes {
     }
   }
 
-  /** A key stays in its residency domain. The nodes that serve this client come first. */
+  /**
+   * The nodes to which a request about these rows may be sent. The scope can contain key values,
+   * which must stay in their residency domain. The nodes that serve this client come first.
+   */
   List<Address> nodesThatMayHold(TableName name, HomeScope scope) throws RefusedException {
     TableSpec table = client.findTable(name);
     if (table.placement().isResidentByHome()) {

@@ -277,12 +277,12 @@ public final class IsochroneClient implements AutoCloseable {
     return begin(Transaction.Options.DEFAULT);
   }
 
-  /** The same with an isolation level. */
+  /** Like {@code begin()}, with an isolation level. */
   public Transaction begin(Isolation isolation) {
     return begin(new Transaction.Options(isolation, /* waivesStandbys= */ false));
   }
 
-  /** The same with options. */
+  /** Like {@code begin()}, with options. */
   public Transaction begin(Transaction.Options options) {
     return new Transaction(
         this, new GatewayConnection(dispatcher, options, /* locksAll= */ false), 1);
@@ -352,7 +352,10 @@ public final class IsochroneClient implements AutoCloseable {
     return table.get();
   }
 
-  /** The same, or a dropped table by the name under which it is kept, for its conflicts. */
+  /**
+   * Like {@code findTable}, but also finds a dropped table by the name under which it is kept. Its
+   * conflicts can still be read.
+   */
   TableSpec findLiveOrKept(TableName name) throws RefusedException {
     Optional<TableSpec> kept =
         name.namespace().equals(Dropped.NAMESPACE)
@@ -382,7 +385,7 @@ public final class IsochroneClient implements AutoCloseable {
     return dispatcher.directories().servers();
   }
 
-  /** Like {@link #askNow}, but waits for an election. */
+  /** Like {@link #askNow}, but repeats the call while a leader is being elected. */
   <Q, A, V> V ask(
       List<Address> servers,
       MethodDescriptor<Q, A> method,
@@ -431,7 +434,10 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
-  /** If no server answers, they may have been replaced, so this fetches the directory for later. */
+  /**
+   * Waits for a call. If no server has answered, the servers may have been replaced, so this also
+   * starts a fetch of the directory for later calls.
+   */
   private <V> V answerOf(CompletableFuture<V> call) throws RefusedException {
     try {
       return join(call);
@@ -474,13 +480,16 @@ public final class IsochroneClient implements AutoCloseable {
     return ask(addresses(region.nodes().values()), method, request, parser);
   }
 
-  /** The same for a request that must not be repeated once a node may have it. */
+  /** Like {@code askAnyNode}, for a request that must not be repeated once a node may have it. */
   <Q, A, V> V askOneNode(MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
       throws RefusedException {
     return askAcrossElection(method, request, parser, call -> call.sendOnce(servers()));
   }
 
-  /** The same with a timeout of its own. It does not wait for an election. */
+  /**
+   * Sends a request that must not be repeated, with its own timeout. It does not wait for an
+   * election.
+   */
   <Q, A, V> V askOneNode(
       MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser, Duration timeout)
       throws RefusedException {
@@ -489,7 +498,7 @@ public final class IsochroneClient implements AutoCloseable {
             .sendOnce(dispatcher.directories().servers()));
   }
 
-  /** The same at a node of a region. */
+  /** Sends a request that must not be repeated to a node of a region, with its own timeout. */
   <Q, A> A askOneNode(
       RegionEntry region, MethodDescriptor<Q, A> method, Q request, Duration timeout)
       throws RefusedException {
@@ -637,8 +646,8 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /**
-   * Returns the status of every node, asked in parallel; a node that did not answer has a refusal
-   * instead. So has a node whose server answers as another node, because it has a new disk.
+   * Returns the status of every node, asked in parallel. A node has a refusal instead if it did not
+   * answer, or if its server answered as another node, because it has a new disk.
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> status() {
     return status(StatusRequest.getDefaultInstance());

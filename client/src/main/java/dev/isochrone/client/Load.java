@@ -109,7 +109,8 @@ public final class Load implements AutoCloseable {
     try {
       unused = repeat(LoadsGrpc.getCommitMethod(), client.newDeadline());
     } catch (RefusedException e) {
-      // An attempt may still be on its way; the rollback decides.
+      // An attempt to commit may still be on its way. The rollback settles this: its answer says
+      // whether the load has committed.
       Outcome<LoadAnswer> ended = rollBack();
       if (ended instanceof Outcome.Refused<LoadAnswer>
           && e.refusal().code() != RefusalCode.TRANSACTION_ENDED) {
@@ -127,7 +128,10 @@ public final class Load implements AutoCloseable {
         hidden.stream().map(TableName::parse).allMatch(name -> known.table(name).isEmpty()));
   }
 
-  /** Takes a step, and waits until all regions obey it. */
+  /**
+   * Sends a step of the load, and waits until all regions obey it. The answers to renewals tell
+   * what the load still waits for.
+   */
   private LoadAnswer step(MethodDescriptor<LoadRequest, LoadAnswer> method)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = client.newDeadline();

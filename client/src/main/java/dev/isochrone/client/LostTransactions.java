@@ -64,7 +64,9 @@ public final class LostTransactions {
     return ask(LostTransactionsGrpc.getSettleMethod(), request).getSettled() > 0;
   }
 
-  /** The same for all transactions, the oldest first. It skips those that are refused. */
+  /**
+   * Like {@code settle}, for all transactions, the oldest first. It skips those that are refused.
+   */
   public LostTransaction.Settled settleAll(Settlement settlement, boolean isPartial)
       throws RefusedException, InterruptedException {
     SortedMap<String, String> skipped = new TreeMap<>();
@@ -84,7 +86,11 @@ public final class LostTransactions {
     return SettleLostRequest.newBuilder().setSettlementValue(how.number()).setPartial(isPartial);
   }
 
-  /** Gives a node all the time, and goes on to other regions, which residency may require. */
+  /**
+   * Asks the nodes in turn, those of the client's region first. Other regions follow, because
+   * residency may keep the rows out of this one. A node that has got the request may use the whole
+   * timeout.
+   */
   private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request)
       throws RefusedException, InterruptedException {
     List<NodeEntry> nodes = new ArrayList<>(client.nodes(client.region()::equals));

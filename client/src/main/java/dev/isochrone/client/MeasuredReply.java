@@ -11,7 +11,10 @@ import dev.isochrone.wire.grpc.OperationClient;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 
-/** Tells a node's health what has become of a get, and passes the reply on. */
+/**
+ * Records the response time and the success or failure of one get in the {@link NodeHealth} of its
+ * node, and passes the reply on.
+ */
 final class MeasuredReply implements OperationClient.Reply {
   private static final Set<RefusalCode> UNFIT =
       Set.of(RefusalCode.NOT_READY, RefusalCode.OVERLOADED);
@@ -21,7 +24,7 @@ final class MeasuredReply implements OperationClient.Reply {
   private final long sentNanos;
   private final OperationClient.Reply next;
 
-  /** Whether the node has had its success or failure for this get. Only the event loop uses it. */
+  /** Whether this get has been counted as a success or failure. Only the event loop uses it. */
   private boolean isJudged;
 
   /** Create it right before the get is sent. */

@@ -58,7 +58,10 @@ public final class Partitions {
     return send(region, partition, layout(region).nextSplit(), isDryRun);
   }
 
-  /** Whether the new partition serves its slots, and its parent has removed their rows. */
+  /**
+   * Whether a split has ended: the new partition serves its slots, and its parent has removed their
+   * rows.
+   */
   public boolean hasEnded(Region region, PartitionSplit split) throws RefusedException {
     return send(region, split.parent(), split.number(), /* isDryRun= */ true).hasEnded();
   }

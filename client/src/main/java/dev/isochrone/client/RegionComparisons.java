@@ -37,7 +37,9 @@ public final class RegionComparisons {
   /** A comparison ends after this many differences. */
   private static final int DIFFERENCES_MAX = 1_000;
 
-  /** Refusals that say nothing about the leader. */
+  /**
+   * Refusals of a node that does not lead or can't be reached. They say nothing about the leader.
+   */
   private static final Set<RefusalCode> OF_OTHER_NODES =
       Set.of(RefusalCode.NOT_LEADER, RefusalCode.NO_LEADER, RefusalCode.HOME_UNREACHABLE);
 
@@ -149,6 +151,7 @@ public final class RegionComparisons {
     }
   }
 
+  /** Repairs a multi-master row, by letting the leader in the compared region send it again. */
   private void resend(Result found, RowDifference difference) throws RefusedException {
     if (difference.kind() == Kind.ALTERED) {
       throw Refusal.of(
@@ -169,6 +172,7 @@ public final class RegionComparisons {
     Boolean unused = leaderAnswer(found.home(), found.partition(), answers).orThrow();
   }
 
+  /** Repairs a row with a home, by writing its newest version again at that home. */
   private void rewrite(TableSpec spec, Region writer, RowDifference difference)
       throws RefusedException {
     if (difference.kind() == Kind.EXTRA || difference.kind() == Kind.NEWER) {
@@ -193,7 +197,7 @@ public final class RegionComparisons {
       if (e.refusal().code() != RefusalCode.CONDITION_FAILED) {
         throw e;
       }
-      // Somebody has just written the row, which replaces the copy, too.
+      // Another client has just written the row, which replaces the wrong copy too.
     }
   }
 

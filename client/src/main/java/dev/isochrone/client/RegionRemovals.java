@@ -131,8 +131,9 @@ public final class RegionRemovals {
   }
 
   /**
-   * Asks nodes that have just answered, because each needs more time than a call with failover
-   * allows: the controller waits for silent nodes.
+   * Sends the order to one node at a time, among those that have just answered. The controller
+   * waits for silent nodes before it answers, so a node needs more time than a {@link FailoverCall}
+   * over several nodes would give it.
    */
   private RemovalPreview send(RemovalOrder order, boolean isDryRun)
       throws RefusedException, InterruptedException {
@@ -149,7 +150,8 @@ public final class RegionRemovals {
             RemovalWire::fromProto);
       } catch (RefusedException e) {
         Refusal refusal = e.refusal();
-        // With retries, a running region would count as lost once it misses one answer.
+        // An order that declares the region lost is not retried when it is refused as busy. With
+        // retries, a running region would count as lost once it misses one answer.
         boolean isBusy = refusal.code() == RefusalCode.REGION_BUSY;
         if (refusal.kind() == RefusalKind.NEVER || (isBusy && order.isLost())) {
           throw e;
@@ -169,7 +171,7 @@ public final class RegionRemovals {
     }
   }
 
-  /** Those outside the region; all nodes if none of them answers. */
+  /** The nodes outside the region that answer now; all nodes if none of them does. */
   private List<NodeEntry> answeringNodes(Region region) {
     List<NodeEntry> others = client.nodes(other -> !other.equals(region));
     Set<NodeId> answering = client.fetchDirectories(others, client.newDeadline()).keySet();

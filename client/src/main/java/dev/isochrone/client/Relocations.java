@@ -49,8 +49,8 @@ public final class Relocations {
     }
 
     /**
-     * Of a table, by the methods {@code with...}. Without them, regions only remove the rows that
-     * they do not hold.
+     * Begins a change of a table's placement; add the details with the methods {@code with...}.
+     * Without details, the relocation only makes regions remove the rows that they should not hold.
      */
     public static Change of(TableName table) {
       return new Change(
@@ -131,8 +131,8 @@ public final class Relocations {
   }
 
   /**
-   * Keeps the old placement, and lets the next holders forget what they have got. Refused after the
-   * stage COPY.
+   * Cancels a relocation. The old placement stays, and the regions that were to get the rows delete
+   * what they have received. Refused after the stage COPY.
    */
   public RelocationStatus cancel(int id) throws RefusedException {
     return client.askAnyNode(
@@ -152,6 +152,8 @@ public final class Relocations {
   public RelocationStatus await(int id, Duration timeout, Consumer<RelocationStatus> onProgress)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(timeout, client.newDeadline().ticker());
+    // The cluster reports only its last relocation. A status past the stage COPY tells how this one
+    // ends, so it is kept in case the next relocation begins before a poll sees the end.
     Optional<RelocationStatus> decided = Optional.empty();
     Optional<RelocationStatus> status = poll();
     while (status.filter(known -> known.hasEnded() || known.id() != id).isEmpty()) {

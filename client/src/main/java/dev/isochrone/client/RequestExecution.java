@@ -36,9 +36,15 @@ import org.jspecify.annotations.Nullable;
  * Executes one row request, including retries, redirects and timeouts. Most requests are answered
  * by the first server and never create a {@link RetryState}.
  *
+ * <p>A {@link RequestPlan} lists the servers to ask. A write first gets a sequence number in the
+ * client's write session, with which its partition applies it only once, however often it is sent.
+ * Each send is an <b>attempt</b>. After a refusal, the retry state chooses the next <b>step</b>:
+ * send again, pause, fetch the directory, renew the session or fail.
+ *
  * <p>Each step runs on the thread that finished the previous one: the caller's thread, the
- * channels' event loop or the client's timer. If a server does not answer in time, the client also
- * asks the next one. The first answer from any of them completes the request.
+ * channels' event loop or the client's timer. If a server does not answer in time, its attempt is
+ * <b>overdue</b>, and the client also asks the next server. A slow get may also be sent to a second
+ * replica, as a <b>hedge</b>. The first answer from any of them completes the request.
  */
 final class RequestExecution<V> implements WriteSessionManager.Waiter {
   /**
@@ -95,8 +101,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   /**
-   * Since the client's directory, the table may have got its name, another key, or a home for the
-   * row.
+   * Fetches a newer directory for a request that can't be routed, and tries once more. Since the
+   * client got its directory, the table may have been created or renamed, or have got another key
+   * or a home for the row.
    */
   private static <V> CompletableFuture<V> executeAfterFetch(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline) {
@@ -161,7 +168,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
-  /** A write to a table of SQL with homes is a transaction, which no partition remembers. */
+  /**
+   * Whether the request needs a sequence number of the write session. A write to a table of SQL
+   * with homes gets none, because it runs as a transaction, whose answer no partition remembers.
+   */
   private boolean usesSession() {
     TableSpec table = plan.route().table();
     return request.isWrite() && (table.isMultiMaster() || !table.attributes().hasDefinition());
@@ -255,7 +265,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     return first;
   }
 
-  /** Runs beside the steps, so it changes none of their state. Only an answer with a row counts. */
+  /**
+   * Sends a get to a second replica. This runs beside the steps, so it changes none of their state,
+   * and the hedge's refusals and failures cause no retry.
+   */
   private void hedge(RequestPlan sent, Endpoint server, MeasuredReply first) {
     if (dispatcher.balancer().admitHedge()
         && request.operation(header(sent), sent.route())
@@ -308,7 +321,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   private final class Attempt implements OperationClient.Reply {
     private final RequestPlan attemptPlan;
 
-    /** Whether other attempts decide how the request goes on. Accessed only by the event loop. */
+    /**
+     * Whether this attempt is overdue or a hedge. Its answer still counts, but other attempts
+     * decide how the request goes on. Accessed only by the event loop.
+     */
     private boolean isOverdue;
 
     Attempt(RequestPlan attemptPlan, boolean isHedge) {
@@ -398,6 +414,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private void onRefused(Refusal refusal) {
+    // A block whose earlier attempt may have been written is no longer valid, because its rows have
+    // moved apart. WriteBlock then writes them one by one.
     if (refusal.code() == RefusalCode.INVALID_REQUEST
         && isUnknown()
         && request instanceof RowRequest.Write write
@@ -502,7 +520,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     sessions.acquire(this);
   }
 
-  /** SQL has defined the table since the first attempt. */
+  /**
+   * Continues a write without its session, because SQL has defined the table since the first
+   * attempt. If an earlier attempt may have taken effect, the write can't be repeated, and fails.
+   */
   private void leaveSession(AssignedSequence assigned, Refusal reason) {
     if (isUnknown()) {
       giveUp(reason);
@@ -535,6 +556,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
+  /**
+   * Ends the request after a defect. If a write may have taken effect, that is reported instead.
+   */
   private void fail(RuntimeException exception) {
     if (isUnknown()) {
       giveUp(lastRefusal);
@@ -543,6 +567,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
+  /** Whether an earlier attempt of a write may have taken effect. */
   private boolean isUnknown() {
     RetryState current = retryState;
     return current != null && current.isUnknown();

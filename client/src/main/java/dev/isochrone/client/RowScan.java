@@ -55,7 +55,10 @@ import org.jspecify.annotations.Nullable;
  * of the rows until then.
  */
 public final class RowScan implements AutoCloseable {
-  /** Takes consecutive numbers to distant slots: their count divided by the golden ratio. */
+  /**
+   * The number of slots divided by the golden ratio. As a factor, it spreads consecutive numbers
+   * evenly over the slots.
+   */
   private static final int SLOT_STRIDE = 10_125;
 
   private final Dispatcher dispatcher;
@@ -87,6 +90,8 @@ public final class RowScan implements AutoCloseable {
    * The range to scan.
    *
    * @param session the session that reads, if any
+   * @param isByColumn whether documents of SQL's tables have their columns; otherwise they are as
+   * stored, for backups
    */
   record Scanned(TableName table, ScanRange range, Optional<Session> session, boolean isByColumn) {
     Scanned(TableName table, ScanRange range, Optional<Session> session) {
@@ -95,8 +100,8 @@ public final class RowScan implements AutoCloseable {
   }
 
   /**
-   * The pages of a scan in a transaction, or of one over several domains. They choose their servers
-   * themselves.
+   * A source of pages that replaces the scan's own streams and retries. It serves a scan in a
+   * transaction, or one over several residency domains, and chooses its servers itself.
    */
   interface Pages {
     /** Reads the page after a token. The server may return fewer rows. */
@@ -127,7 +132,10 @@ public final class RowScan implements AutoCloseable {
     this.routes = () -> Outcome.done(dispatcher.directories().routingTable());
   }
 
-  /** Replaces the client's routes. Servers check the id that the table has in them. */
+  /**
+   * Makes the scan use another routing table than the client's. Servers check the id that the
+   * scanned table has in it.
+   */
   void routeBy(Supplier<Outcome<RoutingTable>> other) {
     routes = other;
   }
@@ -259,6 +267,8 @@ public final class RowScan implements AutoCloseable {
   private ScanPage<ScannedRow> accept(ScanPage<ScannedRow> newPage) {
     retryState = null; // The page arrived, so the next failure starts with fresh retries.
     boolean isOneMoment = options.level().filter(ReadLevel::isPast).isPresent();
+    // A new stream in the middle of a partition reads at another log position. That does not matter
+    // to a read of the past, whose moment stays the same.
     resumeCount += isNewStream && page != null && !isOneMoment && !endsPartition(page) ? 1 : 0;
     isNewStream = false;
     receivedRows += newPage.rows().size();
@@ -351,7 +361,10 @@ public final class RowScan implements AutoCloseable {
     return retryState;
   }
 
-  /** A scan has no single key, so a policy by hash keeps it at one replica. */
+  /**
+   * The servers to ask, balanced if any replica may serve the scan. A scan has no single key, so a
+   * fixed slot stands in for it, and a policy by hash keeps the scan at one replica.
+   */
   private List<Endpoint> candidates(ScanRoute found) {
     return found.leaderReplicas().isPresent()
         ? found.candidates()
@@ -371,7 +384,10 @@ public final class RowScan implements AutoCloseable {
         .orThrow();
   }
 
-  /** Any node can merge the partitions, so scans in order spread over all of them. */
+  /**
+   * The slot whose replicas are asked first. A scan in order can run at any node, which merges the
+   * partitions, so such scans pick a slot by their request id to spread the load.
+   */
   private Slot firstSlot() {
     return options.order().isPresent()
         ? new Slot(Math.floorMod(requestId.hashCode() * SLOT_STRIDE, Slot.COUNT))

@@ -109,7 +109,8 @@ public final class Schema {
                 .setTable(toRequest(table).setAttributes(named))
                 .build(),
             Schema::table);
-    // Controllers of 0.2.0 ignore attributes; this call then tells the caller so.
+    // Controllers of 0.2.0 ignore attributes. Setting them again then fails, which tells the caller
+    // so.
     return attributes.isMetBy(created.attributes()) ? created : setAttributes(created, attributes);
   }
 
@@ -242,7 +243,10 @@ public final class Schema {
     return undropTable(dropped, note -> {});
   }
 
-  /** The same. For a table of SQL, the notes say what else came back, and what did not. */
+  /**
+   * Like {@code undropTable(TableSpec)}. For a table of SQL, the notes say what else came back, and
+   * what did not.
+   */
   public TableSpec undropTable(TableSpec dropped, Consumer<String> notes) throws RefusedException {
     UndropTableRequest request =
         UndropTableRequest.newBuilder()
@@ -254,7 +258,8 @@ public final class Schema {
           answer.getNoteList().forEach(notes);
           return table(answer);
         };
-    // DDL can take longer than one of several attempts may, and goes on when the client gives up.
+    // A table of SQL is undropped by DDL, which is sent only once. It can take longer than the
+    // short timeout of a repeated attempt, and goes on when the client gives up.
     return dropped.attributes().hasDefinition()
         ? client.askOneNode(TablesGrpc.getUndropTableMethod(), request, parser)
         : client.askAnyNode(TablesGrpc.getUndropTableMethod(), request, parser);
@@ -365,8 +370,9 @@ public final class Schema {
   }
 
   /**
-   * Controllers of 0.2.0 ignore unknown fields, so a table that needs one gets a value that they
-   * refuse.
+   * Translates a table for a request. Controllers of 0.2.0 ignore unknown fields, and would create
+   * another table than the caller wants. So a table that needs a newer field also gets a value in
+   * an old field that those controllers refuse.
    */
   private static dev.isochrone.api.v1.Table.Builder toRequest(TableSpec table) {
     var request = TableWire.toProto(table).toBuilder();

@@ -109,7 +109,8 @@ public final class SubjectAdmin {
   }
 
   /**
-   * The same for rows that can't be read any more. Their index entries, children and views stay.
+   * Like {@code erase}, for rows that can't be read any more. It only makes nodes forget the data
+   * key, so the rows' index entries, children and views stay.
    */
   public void eraseKeyOnly(String name) throws RefusedException {
     var request = EraseSubjectRequest.newBuilder().setName(name).setKeyOnly(true).build();

@@ -225,8 +225,12 @@ public final class Table {
   }
 
   /**
-   * The condition orders the writers of one region. The context keeps versions of other regions
-   * that arrive after the read: they can be older than the version of the condition.
+   * Reads a row and writes its replacement, again and again until no other writer comes between.
+   *
+   * <p>The write carries both a condition on the version that was read, and the read's causal
+   * context. The condition orders the writers of one region. The context protects versions of other
+   * regions that arrive after the read, and that the condition misses if they are older than its
+   * version.
    */
   WriteAnswer rewrite(KeyForm key, Replacement replacement) throws RefusedException {
     TimeLimit deadline = client.newDeadline();
@@ -246,8 +250,9 @@ public final class Table {
   }
 
   /**
-   * A table of SQL gets only what has changed, because the other columns may have been renamed or
-   * dropped since the read.
+   * Writes the new document if the row is unchanged. In a table of SQL it sends only the changed
+   * columns, as a patch, because the others may have been renamed or dropped since the read. A
+   * document that has lost a field is written whole.
    */
   private WriteAnswer replace(KeyForm key, ReadAnswer read, Document next) throws RefusedException {
     Condition unchanged = Condition.on(read.header().version());
@@ -617,6 +622,7 @@ public final class Table {
     return client.transactAndGet(transaction -> transaction.lookUp(this, index, values, limit));
   }
 
+  /** Returns the table if the range may span several partition keys. */
   private Optional<TableSpec> findIfSeveralPartitionKeys(ScanRange range) {
     Directory directory = client.directory();
     return directory
@@ -715,7 +721,7 @@ public final class Table {
     return client.conflicts(name).list(from, max);
   }
 
-  /** The same for one domain of a table with residency by home. */
+  /** Like {@code conflicts(Bytes, int)}, for one domain of a table with residency by home. */
   public ConflictPage conflicts(DomainName domain, Bytes from, int max) throws RefusedException {
     return client.conflicts(name).list(client.nodesIn(domain), Optional.of(domain), from, max);
   }

@@ -118,8 +118,8 @@ public final class Transaction implements AutoCloseable {
   /**
    * How a transaction runs.
    *
-   * @param waivesStandbys a commit over regions is faster and needs no third region, but a failover
-   *     can tear it
+   * @param waivesStandbys whether a commit over several regions skips their standbys. It is then
+   * faster and needs no third region, but a failover can tear it
    */
   public record Options(Isolation isolation, boolean waivesStandbys) {
     public static final Options DEFAULT =
@@ -452,7 +452,8 @@ public final class Transaction implements AutoCloseable {
   /**
    * Sends the unsent statements.
    *
-   * @param required the transaction ends unless so many of them succeed
+   * @param required how many of the first statements must succeed, or else the transaction ends.
+   * The caller has already seen deferred writes succeed, so it can't go on without them
    */
   @CanIgnoreReturnValue
   private TransactionAnswer sendUnsent(int required) throws RefusedException {

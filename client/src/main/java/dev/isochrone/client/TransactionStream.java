@@ -39,7 +39,10 @@ final class TransactionStream {
   private volatile CompletableFuture<TransactionAnswer> answer = new CompletableFuture<>();
   private volatile @Nullable StatusRuntimeException end;
 
-  /** The token that the node has, or an older one. */
+  /**
+   * The access token that the node has, or an older one. A renewed token goes with the next
+   * request.
+   */
   private String token;
 
   private TransactionStream(Channels channels, Endpoint node) {

@@ -67,6 +67,7 @@ public final class TypedTable<T> {
   static <T extends Record> TypedTable<T> ofRecords(
       IsochroneClient client, Table table, Class<T> type) throws RefusedException {
     TableSpec known = client.findTable(table.name());
+    // If the record has a component that is no column, the client's directory may be outdated.
     TableSpec spec =
         known.attributes().hasDefinition()
                 && !RowMapping.Records.namesColumns(ColumnView.of(known), type)
@@ -189,7 +190,8 @@ public final class TypedTable<T> {
   }
 
   /**
-   * Fetches the directory if a field is unknown: it may be a component's column under a new name.
+   * Converts the documents of a row. If a field is unknown, it fetches the directory first, because
+   * the field may be a component's column under a new name.
    */
   List<T> toRows(Key key, List<Document> documents) throws RefusedException {
     TableSpec spec = spec();

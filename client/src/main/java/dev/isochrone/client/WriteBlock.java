@@ -35,7 +35,10 @@ public final class WriteBlock {
   /** The most requests that one block has in flight. */
   public static final int REQUESTS_MAX = 32;
 
-  /** An earlier attempt may have written the block, but none can from now on. */
+  /**
+   * The refusal for a block whose rows have moved apart while an attempt had no answer. That
+   * attempt may have written the block, but no attempt can from now on.
+   */
   static final Refusal DIVIDED =
       Refusal.of(
           RefusalCode.OUTCOME_UNKNOWN, "the rows have moved while their write had no answer");
@@ -43,7 +46,10 @@ public final class WriteBlock {
   private static final int ROWS_MAX = 1_024;
   private static final int BYTES_MAX = 256 << 10;
 
-  /** A transaction of SQL can write all partitions. */
+  /**
+   * What the rows of one block share. In a table of SQL, a block is a transaction, which can write
+   * all partitions of a home, so the partition is empty.
+   */
   private record Destination(Home home, Optional<PartitionReplicas> partition) {
     static Destination of(Route route) {
       return new Destination(
@@ -117,7 +123,14 @@ public final class WriteBlock {
     return answers;
   }
 
-  /** Each row follows an earlier one, and shares its failure if that was the cluster's. */
+  /**
+   * Writes the rows one by one, with at most {@code REQUESTS_MAX} in flight. Each further row waits
+   * for the row that many places before it. If that row has failed because of the cluster, the
+   * waiting row is not sent, and gets the same failure.
+   *
+   * @param mayBeWritten whether the block may have been written already, so that the outcome of a
+   * refused row is unknown
+   */
   private List<CompletableFuture<WriteAnswer>> writeEach(boolean mayBeWritten) {
     List<CompletableFuture<WriteAnswer>> answers = new ArrayList<>();
     for (RowWrite row : rows) {
@@ -141,7 +154,10 @@ public final class WriteBlock {
         .thenCompose(goesOn -> goesOn ? table.writeAsync(List.of(row)) : earlier);
   }
 
-  /** Whether a write had no effect, and one of other rows may succeed at once. */
+  /**
+   * Whether a failure is due to the rows and not to the cluster: the write had no effect, and a
+   * write of other rows may succeed at once.
+   */
   private static boolean isOfRows(Throwable failure) {
     return refusalOf(failure)
         .map(Refusal::kind)

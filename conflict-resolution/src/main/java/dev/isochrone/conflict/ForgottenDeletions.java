@@ -11,13 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a partition remembers of all deleted rows that it removed from tables with siblings.
+ * What a partition remembers of all deleted rows that it has removed from tables with siblings.
  *
- * <p>Other regions may still have these deletions. A write that finds no row must replace them
- * there, or it would have a sibling in some regions only.
+ * <p>A deletion is a version, and each region removes it at its own time. Suppose that eu-west has
+ * removed the deletion of a row, and us-east still has it. A new write in eu-west finds no row, so
+ * it would not replace the deletion, and would have it as a sibling in us-east only. To prevent
+ * that, the partition keeps one causal context for all removed deletions, and adds it to each write
+ * that finds no row. A causal context has a time for each origin, and <b>covers</b> (replaces) the
+ * versions up to that time.
  *
  * @param context covers the removed deletions and what they had replaced. The partition has
- *     received all versions up to these times, so in a row that it lacks none of them is live
+ * received all versions up to these times, so in a row that it lacks none of them is live
  */
 public record ForgottenDeletions(CausalContext context) {
   public static final ForgottenDeletions NONE = new ForgottenDeletions(CausalContext.EMPTY);
@@ -53,8 +57,9 @@ public record ForgottenDeletions(CausalContext context) {
   }
 
   /**
-   * Whether a copied row would only bring forgotten deletions back. It must not be stored: a region
-   * that joins meanwhile might get the deletions from no region, and then not replace them.
+   * Whether a row that another region has copied here would only bring forgotten deletions back.
+   * Such a row must not be stored: a region that joins meanwhile might get the deletions from no
+   * region, and then not replace them.
    */
   public boolean isRestoredBy(SiblingSet copied, Optional<SiblingSet> stored) {
     return stored.isEmpty()

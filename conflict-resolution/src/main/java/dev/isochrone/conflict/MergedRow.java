@@ -6,12 +6,13 @@ import dev.isochrone.model.row.SiblingSet;
 import java.util.List;
 
 /**
- * A multi-master row after a merge, with the versions it displaced.
+ * A multi-master row after a merge, with the versions that the merge has displaced.
  *
  * @param row the row after the merge
- * @param displaced versions that are no longer in the row although no writer of a remaining version
- *     had seen them, ascending; always empty under VECTOR. Only the region where a version was
- *     written can tell whether it is lost: see {@link #lostVersions}.
+ * @param displaced under the policy {@code lww}, the versions that have lost against the row's
+ * version although its writer had not seen them, ascending; always empty under policies that keep
+ * siblings. Only the region where a version was written can tell whether it is lost: see {@link
+ * #lostVersions}.
  */
 public record MergedRow(SiblingSet row, List<RowVersion> displaced)
     implements RemoteMergeResult, LocalWriteResult {
@@ -20,9 +21,12 @@ public record MergedRow(SiblingSet row, List<RowVersion> displaced)
   }
 
   /**
-   * The displaced versions that are lost. Only the partition that wrote a version can tell: a local
-   * write that had read the version would have removed it from the row earlier, and later local
-   * writes can no longer read it. In other regions, a write that had read it may still arrive.
+   * The displaced versions that this origin has written itself. These are lost, and belong in the
+   * conflict log.
+   *
+   * <p>Only the partition that wrote a version can tell that. If a local write had read the
+   * version, it would have removed it from the row earlier, and later local writes can no longer
+   * read it. In other regions, a write that had read it may still arrive.
    */
   public List<RowVersion> lostVersions(Origin origin) {
     return displaced.stream()

@@ -7,9 +7,13 @@ import java.util.Set;
 
 /**
  * What a client that reads a row with siblings learns from one region: the versions, and what the
- * region has seen of the row. {@link VersionMerger} needs the context of each version, which a
- * client does not get. The result is the same, because each region receives the versions of another
- * one in their order: if it has seen a version and lacks it, it has a version that replaces it.
+ * region has seen of the row. Merging the views of several regions gives the siblings of all of
+ * them.
+ *
+ * <p>{@link VersionMerger} can't do this, because it needs the causal context of each version,
+ * which a client does not get. The result is still the same. Each region receives the versions of
+ * another region in their order, so if it has seen a version and lacks it, it has a version that
+ * replaces it.
  *
  * @param seen {@link dev.isochrone.model.row.SiblingSet#context} of the row
  */

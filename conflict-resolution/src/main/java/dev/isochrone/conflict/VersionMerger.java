@@ -15,6 +15,10 @@ import java.util.TreeMap;
 /**
  * Merges versions of a multi-master row according to the table's conflict policy.
  *
+ * <p>Each version has a <b>causal context</b>: for each origin, the latest time that its writer had
+ * seen of the row. A version <b>covers</b> the versions up to these times. A <b>blind write</b> is
+ * a write without a context.
+ *
  * <p>Under {@link ConflictPolicy#VECTOR} and {@link ConflictPolicy#MERGE} the row consists of all
  * versions that no other version covers. Under {@link ConflictPolicy#LWW} it is the version with
  * the greatest stamp. Both depend only on the set of versions, so {@link #mergeRemote} is

@@ -18,8 +18,9 @@ public interface Proposal {
   byte[] entry();
 
   /**
-   * The numbers of the state machines of a shared log that must all get this proposal in one entry.
-   * Empty if it is only for its proposer.
+   * The numbers of the state machines that must all get this proposal in one entry, if several
+   * share one Raft log, as the partitions on the same nodes do. Empty if the proposal is only for
+   * the state machine that proposes it.
    */
   default Set<Integer> sharers() {
     return Set.of();

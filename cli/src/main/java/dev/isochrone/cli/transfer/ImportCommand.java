@@ -48,7 +48,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code isochrone import}. */
+/**
+ * {@code isochrone import}. Builds a reader for the file's format, lets an {@code ImportRunner}
+ * write the rows, and prints a summary.
+ *
+ * <p>With {@code --replace}, the rows go into the hidden table of a load. The load is committed
+ * only if the import ends without a failure.
+ */
 @Command(
     name = "import",
     description = {
@@ -214,6 +220,12 @@ public final class ImportCommand extends ClientCommand {
     return new Reporting(ProgressLine.open(file, input.size(), quiet, err), errorsMax, kept, input);
   }
 
+  /**
+   * Writes the rows, ends the load if there is one, and prints the summary.
+   *
+   * @param blocksWait whether a block, which is several rows in one request, would wait for the row
+   * locks of transactions. The rows are then sent one by one
+   */
   private ExitCode importRows(
       Table target,
       boolean blocksWait,

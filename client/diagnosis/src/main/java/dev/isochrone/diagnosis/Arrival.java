@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How much of the partitions that a node fetches has arrived there.
+ * How much data has arrived at a node that fetches partitions from their other replicas.
  *
  * @param expectedBytes approximate size of these partitions on the other replicas' disks
  * @param receiving how long the node has been receiving
@@ -42,7 +42,10 @@ public record Arrival(long receivedBytes, long expectedBytes, Duration receiving
     return new Arrival(received, Math.max(expected, received), receiving);
   }
 
-  /** Says why nothing can arrive: only a leader can move its log. Empty if no node responded. */
+  /**
+   * Says why these moves can't go on: their partitions have no leader, and only a leader can move
+   * its log. Empty if all have a leader, or if no node responded.
+   */
   public static Optional<Refusal> checkLeaders(
       StatusResponses responses, Region region, List<ReplicaMove> moves) {
     List<Integer> leaderless =

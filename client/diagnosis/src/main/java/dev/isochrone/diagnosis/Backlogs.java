@@ -45,7 +45,11 @@ public final class Backlogs {
         .toList();
   }
 
-  /** A member that is cut off, is stuck or fetches a state has a problem of another kind. */
+  /**
+   * Whether a follower that is behind is simply catching up. A member that is cut off, is stuck or
+   * fetches a state has a problem of another kind, and one that the directory does not list is
+   * ignored.
+   */
   private static boolean isApplying(
       StatusResponses responses, ReplicaReport follower, ReplicaStatus leader) {
     NodeId node = follower.node().node();

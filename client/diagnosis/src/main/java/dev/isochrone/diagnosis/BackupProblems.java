@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** Warns of tables that no backup covers, of backups that lag, and of unfinished restores. */
 public final class BackupProblems {
-  /** The alert has the same bound. */
+  /** A backup whose newest moment is older is reported. The monitoring alert has the same bound. */
   private static final Duration AGE_MAX = Duration.ofMinutes(15);
 
   private static final int NAMES_MAX = 5;
@@ -83,7 +83,7 @@ public final class BackupProblems {
     return problems;
   }
 
-  /** One problem for all tables that the same step would cover. */
+  /** Reports the tables that no backup covers. Tables with the same remedy share one problem. */
   private static List<Problem> uncovered(Directory directory, List<Coverage> backups) {
     Map<String, List<TableSpec>> byStep = new LinkedHashMap<>();
     for (TableSpec table : directory.tables().values()) {

@@ -128,7 +128,10 @@ public final class Diagnosis {
                         .formatted(region.region(), forgetCommands(region.region())));
   }
 
-  /** A region with transactional or inherited rows must be failed over before it is forgotten. */
+  /**
+   * The commands that give up a lost region. A region with transactional or inherited rows must be
+   * failed over before it is forgotten.
+   */
   private String forgetCommands(Region region) {
     String first =
         new Standbys(directory).of(region).isEmpty()
@@ -164,7 +167,10 @@ public final class Diagnosis {
         });
   }
 
-  /** Whether its server's new disk has taken over. The controllers then remove the node. */
+  /**
+   * Whether the node's server runs on a new disk as another node, and the old node has no replicas
+   * left. The controllers then remove the old node.
+   */
   private boolean isReplaced(RegionEntry region, NodeId node) {
     return responses.successor(region, node).isPresent() && !stores(region, node);
   }
@@ -174,7 +180,7 @@ public final class Diagnosis {
         .anyMatch(partition -> partition.replicas().contains(node));
   }
 
-  /** The step that ends the absence of a node. */
+  /** The advice for a node that does not answer: start it or, if it is lost, how to give it up. */
   private String bringBack(RegionEntry region, NodeId node) {
     if (responses.isWithoutControllers()) {
       return START_OR_LEAVE;
@@ -388,6 +394,10 @@ public final class Diagnosis {
     return String.join(", ", nodes.stream().map(NodeId::name).toList());
   }
 
+  /**
+   * Reports the replicas that apply no log entries. A replica that fetches its state is reported as
+   * fetching instead, once for all partitions that share a log.
+   */
   private void reportStuckReplicas(RegionEntry region, PartitionEntry partition) {
     SortedMap<NodeId, Instant> stuck = new TreeMap<>();
     for (ReplicaReport replicaReport : responses.replicas(region.region(), partition.id())) {
@@ -498,6 +508,10 @@ public final class Diagnosis {
             + " synchronizes with a time server");
   }
 
+  /**
+   * Reports the regions from which rows can't move, because their freezes are held back until their
+   * disks are verified as the newest.
+   */
   private void reportWithheldFreezes() {
     responses.leaders().stream()
         .flatMap(leader -> leader.replica().arrived().stream())

@@ -22,7 +22,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Concludes a {@link RegionLoss} from the directory and the nodes' status. Pure. */
+/**
+ * Works out what would happen if one region were lost now, from the directory and the nodes'
+ * status. The resulting {@link RegionLoss} says whether a failover would begin by itself, which
+ * tables would have no heir, and how many seconds of writes the heirs would lack. Pure.
+ */
 final class LossSurvey {
   private final StatusResponses responses;
   private final Directory directory;
@@ -64,7 +68,8 @@ final class LossSurvey {
   RegionLoss loss() {
     List<TableSpec> tables =
         inherited.stream().filter(table -> !table.attributes().links().isInternal()).toList();
-    // A second failover can lose what the first heir has just acknowledged.
+    // While another failover is open, no table counts as surviving, because a second failover can
+    // lose what the first heir has just acknowledged.
     int surviving =
         otherFailover().isPresent()
             ? 0
@@ -142,7 +147,8 @@ final class LossSurvey {
   }
 
   /**
-   * The slowest partition of any heir decides. A silent region may have stopped writing, or not.
+   * How far the slowest partition of any heir is behind the region. Empty if that is unknown, as
+   * for a region that does not answer, which may or may not have stopped writing.
    */
   private Optional<Duration> lag() {
     boolean isCut = inherited.stream().anyMatch(table -> table.attributes().isTransactional());
@@ -155,9 +161,10 @@ final class LossSurvey {
   }
 
   /**
-   * How far one partition of an heir is behind.
+   * How far one partition of an heir is behind the region.
    *
-   * @param isCut whether the heirs also revert what they have of later transactions
+   * @param isCut whether a failover would have a cut, at which the heirs also undo what they have
+   * of later transactions. The age of the region's resolved timestamp then counts too
    */
   private Optional<Duration> lag(ReplicaReport heir, boolean isCut) {
     return heir.replica().arrived().stream()
@@ -170,7 +177,7 @@ final class LossSurvey {
         .max(Comparator.naturalOrder());
   }
 
-  /** Empty if any of them is. */
+  /** The greatest lag; empty if any lag is unknown. */
   private static Optional<Duration> greatest(Stream<Optional<Duration>> lags) {
     return lags.reduce(
         Optional.of(Duration.ZERO),

@@ -15,7 +15,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds directories that have lost their majority, or would with one more failure. Pure. */
+/**
+ * Finds the directories whose controllers have lost their majority, and warns if one more failure
+ * would stop the global directory. Pure.
+ *
+ * <p>The cluster has one global directory, and each region has a directory of its own nodes and
+ * partitions. A parameter {@code Optional<Region>} names one of them; empty stands for the global
+ * directory.
+ */
 final class Majorities {
   private Majorities() {}
 
@@ -27,7 +34,10 @@ final class Majorities {
         directory -> restoreCommand(responses, directory));
   }
 
-  /** Names a controller that answers, and the servers that a restore would have to give up. */
+  /**
+   * The command that restores a directory. It names a controller that answers, and the servers that
+   * the restore would have to give up.
+   */
   private static String restoreCommand(StatusResponses responses, Optional<Region> directory) {
     List<String> without = new ArrayList<>();
     List<Address> controllers = new ArrayList<>();
@@ -77,7 +87,10 @@ final class Majorities {
     return problems;
   }
 
-  /** A controller that is cut off misses a majority that the others have. */
+  /**
+   * The most favourable report about a directory, because a controller that is cut off does not see
+   * a majority that the others have.
+   */
   static Optional<DirectoryVotes> best(List<DirectoryVotes> reports, Optional<Region> directory) {
     return reports.stream()
         .filter(votes -> votes.region().equals(directory))
@@ -103,7 +116,13 @@ final class Majorities {
             + restore.apply(votes.region()));
   }
 
-  /** A silent controller of a region with nodes is reported by these, so it counts here. */
+  /**
+   * Warns if the global directory would lose its majority with one more voter, or with one region.
+   *
+   * <p>A silent voter in a region with nodes still counts as a vote here, because those nodes
+   * report it as a problem of its own. The only region with data is not considered, because nothing
+   * would run without it anyway.
+   */
   private static Optional<Problem> few(DirectoryVotes votes, Set<Region> regions) {
     Predicate<Voter> counts = voter -> voter.answers() || regions.contains(voter.region());
     int all = votes.voters().size();

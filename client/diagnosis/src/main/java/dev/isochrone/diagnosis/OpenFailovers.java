@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports the regions that were failed over, and have not handed in their late writes. */
+/**
+ * Reports the regions that were failed over, and have not yet handed their late writes to the other
+ * regions.
+ */
 public final class OpenFailovers {
   private OpenFailovers() {}
 
-  /** Returns one problem for each, unless it is being removed and its cut has ended. */
+  /** Returns one problem for each such region, unless it is being removed and its cut has ended. */
   public static List<Problem> of(Directory directory) {
     HomeVersions versions = directory.overrides().versions();
     List<Problem> problems = new ArrayList<>();

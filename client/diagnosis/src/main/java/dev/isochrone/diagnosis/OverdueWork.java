@@ -37,7 +37,10 @@ final class OverdueWork {
     return work.problems;
   }
 
-  /** Whether all replicas run. Otherwise logs are kept for those that are away. */
+  /**
+   * Whether all replicas of a partition run. Otherwise the log is kept for the missing replicas, so
+   * a late purge is no problem.
+   */
   private boolean isComplete(PartitionEntry partition) {
     return responses.notResponding(region).keySet().stream()
             .noneMatch(partition.replicas()::contains)

@@ -13,12 +13,16 @@ import java.util.function.Supplier;
 public final class PendingDepartures {
   private PendingDepartures() {}
 
-  /** Returns one problem for each. Asks the controllers only if there are any. */
+  /** Returns one problem for each such region. Asks the controllers only if there are any. */
   public static List<Problem> request(IsochroneClient client) {
     return of(client.directory(), () -> waitsFor(client));
   }
 
-  /** Returns one problem for each. Asks what they wait for only if there are any. */
+  /**
+   * Returns one problem for each such region.
+   *
+   * @param obstacle tells what the removals wait for; called only if there are any
+   */
   public static List<Problem> of(Directory directory, Supplier<String> obstacle) {
     List<Departure> pending = directory.departures().stream().filter(Departure::isPending).toList();
     if (pending.isEmpty()) {

@@ -62,8 +62,9 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     }
 
     /**
-     * Returns whether something does not work; otherwise this is only a warning. An upgrade goes on
-     * once there is no failure, so a state that only the rest of the upgrade ends is none.
+     * Returns whether something does not work; otherwise this is only a warning. A rolling upgrade
+     * waits until there is no failure, so a state that lasts until the upgrade ends must not count
+     * as one.
      */
     public boolean isFailure() {
       return this != HELD_UP

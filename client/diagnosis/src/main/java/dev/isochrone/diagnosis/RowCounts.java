@@ -19,13 +19,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Live rows of a table by home region, as counted by the leaders of that region. Nodes count a row
- * for the region that wrote it last, also if it has moved since.
+ * The numbers of live rows of each table by home region, as counted by the leaders of that region.
+ * Nodes count a row for the region that wrote it last, also if it has moved since.
  *
- * @param byRegion row counts by region; a region is missing if a partition has no leader that
- *     responded. Other replicas may not have replayed their logs
+ * @param byRegion row counts by region. A region is missing if one of its partitions has no leader
+ * that responded; followers are not used, because they may not have replayed their logs
  * @param ofRemoved by table, the rows whose newest version is of a removed or failed-over region;
- *     nodes don't count them by their new homes
+ * nodes don't count them by their new homes
  */
 public record RowCounts(
     Directory directory,
@@ -51,6 +51,7 @@ public record RowCounts(
         continue;
       }
       byRegion.put(region.region(), writtenBy(region.region(), replicas));
+      // Several regions may have copies of these rows, so the greatest count is taken, not the sum.
       for (Region former : gone) {
         writtenBy(former, replicas)
             .forEach((table, rows) ->

@@ -40,7 +40,10 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
     return responses;
   }
 
-  /** The same for a command that can do without; a node's refusal counts as no response. */
+  /**
+   * Like {@code request}, for a command that can do without the status. A node that refuses counts
+   * as not responding.
+   */
   public static StatusResponses requestIfPermitted(IsochroneClient client) {
     return new StatusResponses(client.directory(), client.status());
   }
@@ -111,7 +114,10 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
     return reasons;
   }
 
-  /** Returns the node that responded at the address of this one: its server has a new disk. */
+  /**
+   * Returns another node that has responded at this node's address. That happens when the server
+   * has got a new disk.
+   */
   Optional<NodeId> successor(RegionEntry region, NodeId node) {
     Optional<Address> address =
         Optional.ofNullable(region.nodes().get(node)).map(entry -> Address.of(entry.client()));
@@ -161,7 +167,10 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
     return responding(region).stream().flatMap(node -> replica(node, partition).stream()).toList();
   }
 
-  /** Searches by halves, because a diagnosis asks for each partition several times. */
+  /**
+   * Uses a binary search, because a diagnosis asks for each partition several times. The node's
+   * replicas are sorted by partition.
+   */
   private static Optional<ReplicaReport> replica(NodeStatus node, int partition) {
     int index =
         Collections.binarySearch(

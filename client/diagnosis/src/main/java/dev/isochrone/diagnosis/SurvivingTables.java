@@ -40,7 +40,10 @@ public final class SurvivingTables {
                 "isochrone region leases --failover automatic"));
   }
 
-  /** The tables that have a home without a possible heir after a removal, and so refuse commits. */
+  /**
+   * The surviving tables that would refuse commits after the removal of a region, because one of
+   * their homes would then have no possible heir.
+   */
   public static List<TableSpec> withoutHeirAfter(Directory directory, RemovalOrder order) {
     Optional<RegionEntry> removed = directory.region(order.region());
     if (removed.isEmpty() || all(directory).findAny().isEmpty()) {
@@ -63,6 +66,7 @@ public final class SurvivingTables {
         .filter(table -> !table.isHidden() && !table.attributes().links().isInternal());
   }
 
+  /** The directory as it would be while the region is leaving. */
   private static Directory during(Directory before, RegionEntry removed) {
     List<Departure> departures = new ArrayList<>(before.departures());
     departures.add(Departure.leaving(removed.region(), removed.origin()));
@@ -79,7 +83,10 @@ public final class SurvivingTables {
         before.copyPlan());
   }
 
-  /** Has only what decides about heirs: regions, domains and copies. */
+  /**
+   * The directory as it would be after the removal. It has only what decides about heirs: regions,
+   * domains and copies.
+   */
   private static Directory after(Directory during, RemovalOrder order) {
     SortedMap<Region, RegionEntry> regions = new TreeMap<>(during.regions());
     regions.keySet().removeIf(region -> during.departure(region).isPresent());

@@ -12,7 +12,10 @@ import java.util.Optional;
 public final class TransactionsInDoubt {
   private TransactionsInDoubt() {}
 
-  /** Asks the nodes that have responded, and returns one problem for each that has any. */
+  /**
+   * Asks the nodes that have responded, and returns one problem for each node with such
+   * transactions.
+   */
   public static List<Problem> request(IsochroneClient client, StatusResponses responses) {
     List<Problem> problems = new ArrayList<>();
     client

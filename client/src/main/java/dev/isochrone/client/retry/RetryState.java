@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetryState {
   /**
-   * While a request looks for a leader, only every fourth pause doubles. An election ends any
-   * moment, and is not slowed by the questions.
+   * While a request looks for a leader, only every fourth pause doubles. An election can end at any
+   * moment, and frequent requests don't slow it down.
    */
   private static final int SEARCHES_PER_DOUBLING = 4;
 
@@ -45,6 +45,7 @@ public final class RetryState {
   private int pauses;
   private boolean directoryRefreshed;
   private boolean sessionRenewed;
+  /** The refusal of the first attempt that may have taken effect; null if none may have. */
   private @Nullable Refusal unknown;
 
   /**
@@ -167,6 +168,8 @@ public final class RetryState {
       directoryRefreshed = true;
       return new RetryStep.RefreshDirectory(endpoint, refusal);
     }
+    // One refresh must cure an old directory. A second such refusal ends the request, unless the
+    // row's home has changed meanwhile.
     boolean directoryIsOld =
         refusal.code() == RefusalCode.RULE_CHANGED
             || (refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isEmpty());

@@ -19,10 +19,15 @@ import java.util.function.ToLongFunction;
 
 /**
  * Chooses the replica for a read, as a {@link Balancing} says. It never leaves the region of the
- * first candidate: the route has decided that by residency and distance. Thread-safe.
+ * first candidate: the route has decided that by residency and distance. Nodes whose circuit
+ * breaker is open are avoided; see {@link NodeHealth}. Thread-safe.
+ *
+ * <p>It also plans <b>hedges</b>: a get that takes unusually long is sent to a second replica too.
  */
 public final class Balancer {
-  /** Below this, a hedge would mostly answer the client's own pauses. */
+  /**
+   * The least delay of a hedge. With less, most hedges would be caused by the client's own pauses.
+   */
   private static final long HEDGE_NANOS_MIN = Duration.ofMillis(1).toNanos();
 
   /** At most one get in this many is hedged, so that an overload does not double. */
@@ -34,6 +39,10 @@ public final class Balancer {
   private final int client;
   private final Map<NodeId, NodeHealth> nodes = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
+  /**
+   * Limits the hedges like a token bucket: each get adds 1, and a hedge costs {@code
+   * GETS_PER_HEDGE}.
+   */
   private final AtomicInteger hedgeCredit = new AtomicInteger(HEDGES_AT_ONCE_MAX * GETS_PER_HEDGE);
 
   /** A second replica for a get, and how long to wait for the first one. */
@@ -93,8 +102,9 @@ public final class Balancer {
   }
 
   /**
-   * For a replica that has never answered. With a zone or a hash only a hedge would ask it, so the
-   * guess is hopeful: the first one may have been slow from the start.
+   * Guesses the response time of a replica that has never answered, from that of the first one.
+   * With a zone or a policy by hash, only a hedge would ever ask the other replica, and the first
+   * one may have been slow from the start. So the guess is optimistic then.
    */
   private long guessUsualNanos(NodeId first) {
     long ofFirst = healthOf(first).usualNanosMax();

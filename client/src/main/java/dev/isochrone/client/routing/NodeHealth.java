@@ -32,8 +32,8 @@ public final class NodeHealth {
   @GuardedBy("this") private long deviationNanos;
 
   /**
-   * After a pause, the next answer replaces the estimate, so a node that has recovered is used at
-   * once.
+   * Whether the estimate is from before a pause without gets. The next answer then replaces it, so
+   * a node that has recovered is used at once.
    */
   @GuardedBy("this") private boolean isOld;
 

@@ -39,7 +39,7 @@ public final class PartitionReplicas {
     return replicas;
   }
 
-  /** Whether that is the same partition on other nodes. */
+  /** Whether {@code newer} is the same partition, but on other nodes. */
   public boolean isMovedTo(PartitionReplicas newer) {
     return id.equals(newer.id) && !replicas.equals(newer.replicas);
   }

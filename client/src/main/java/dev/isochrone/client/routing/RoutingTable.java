@@ -29,11 +29,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routing information derived from one directory version, and the leaders learned while it is in
  * use. Thread-safe.
+ *
+ * <p>It has the replicas of each partition of each region, and the order in which to ask regions:
+ * the client's own, then the row's home, then all others. Regions that are failed over or avoided
+ * come last. Where a method takes a {@code rotation}, that number chooses the first of several
+ * equally good nodes.
  */
 public final class RoutingTable {
   private final Directory directory;
   private final Map<TableName, TableSpec> tables;
   private final Map<Region, RegionReplicas> regions = new LinkedHashMap<>();
+  /** For each home, all regions in the order in which they are asked for its rows. */
   private final Map<Region, List<RegionReplicas>> nearestFirst = new HashMap<>();
   private final Map<NodeId, RegionEntry> regionsOfNodes = new HashMap<>();
   private final Region localRegion;
@@ -54,7 +60,7 @@ public final class RoutingTable {
     this(directory, localRegion, Set.of());
   }
 
-  /** The same for a client that avoids some regions as if they were failed over. */
+  /** Creates the routing table of a client that avoids some regions as if they were failed over. */
   public RoutingTable(Directory directory, Region localRegion, Set<Region> avoided) {
     this.avoided = Set.copyOf(avoided);
     this.directory = directory;
@@ -63,7 +69,8 @@ public final class RoutingTable {
     for (RegionEntry region : directory.regions().values()) {
       List<PartitionReplicas> replicas = new ArrayList<>();
       for (PartitionEntry partition : region.layout().entries()) {
-        // A child continues the sessions of its parent, so both number their writes together.
+        // The child of a split continues the write sessions of its parent. So it gets the parent's
+        // id here, and the client numbers the writes to both together.
         PartitionReplicas.PartitionId id =
             partition.isChild()
                 ? replicas.get(partition.parent()).id()
@@ -195,7 +202,7 @@ public final class RoutingTable {
     return servers;
   }
 
-  /** Takes these nodes from the first place in each partition. They remain candidates. */
+  /** Stops guessing that these nodes lead any partition. They remain candidates. */
   public void demote(List<NodeId> nodes) {
     for (NodeId node : nodes) {
       RegionEntry region = regionsOfNodes.get(node);

@@ -48,7 +48,10 @@ public record ScanRoute(
     return find(routes, name, range, readLevel, Optional.empty(), next, rotation);
   }
 
-  /** The same for the rows of one domain, in a table with residency by home. */
+  /**
+   * Finds the route to a range, and reads only the rows of {@code domain} if one is given for a
+   * table with residency by home.
+   */
   public static Outcome<ScanRoute> find(
       RoutingTable routes,
       TableName name,
@@ -79,14 +82,19 @@ public record ScanRoute(
   }
 
   /**
-   * Each region's copy of a multi-master table has its own past, and a reader must not mix them.
+   * Keeps only the candidates of one region. Each region's copy of a multi-master table has its own
+   * past, and a reader must not mix them.
    */
   private ScanRoute within(List<Endpoint> region) {
     return new ScanRoute(
         routedBy, leaderReplicas, candidates.stream().filter(region::contains).toList());
   }
 
-  /** Any replica of the next partition, the nearest first. */
+  /**
+   * The route of a scan over several partition keys: any replica of the next partition, the nearest
+   * first. If the level may need the home and the table has only one, the home's replicas come
+   * second.
+   */
   private static ScanRoute forTable(
       RoutingTable routes,
       TableSpec table,

@@ -6,9 +6,9 @@ import dev.isochrone.model.request.SessionSequence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns write sequences for one partition and tracks the lowest unanswered one. Servers keep the
- * answers from the lowest one on, at most {@value #WINDOW}, so no sequence is assigned further
- * above it.
+ * Assigns the sequence numbers of a session's writes to one partition, and tracks the lowest
+ * unanswered one. Servers keep the answers from that number on, but at most {@value #WINDOW} of
+ * them. So no number is assigned further above it.
  *
  * <p>A completed sequence must never be sent again: servers may have forgotten it and would apply
  * the write a second time.
@@ -86,6 +86,7 @@ final class SequenceTracker {
   }
 
   private static long bit(long sequence) {
+    // Java shifts a long by the distance modulo 64.
     return 1L << sequence;
   }
 }

@@ -24,11 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and renews the client's write session and admits writes to it. The first write opens the
- * session, and a new one is opened after servers have ended it; meanwhile writes wait until their
- * deadline. Each partition has its own window of unanswered writes, so a partition that does not
- * answer delays only the writes to itself. If the servers don't support sessions, writes are sent
- * without one.
+ * Opens and renews the client's write session, and gives each write a sequence number in it. A
+ * partition applies each number once, so a write with an unknown outcome can be sent again.
+ *
+ * <p>The first write opens the session, and a new one is opened after servers have ended it;
+ * meanwhile writes wait until their deadline. Each partition has its own window of unanswered
+ * writes, so a partition that does not answer delays only the writes to itself. If the servers
+ * don't support sessions, writes are sent without one.
  *
  * <p>The number of waiting writes is bounded by the client's requests in flight. Thread-safe;
  * waiters are notified without holding the lock.
@@ -57,6 +59,7 @@ public final class WriteSessionManager {
 
   @GuardedBy("lock") private boolean closed;
 
+  /** The refusal for a write whose deadline passes while it waits. */
   @GuardedBy("lock") private Refusal waitReason = windowFull();
 
   /**

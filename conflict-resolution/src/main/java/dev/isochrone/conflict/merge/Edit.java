@@ -22,8 +22,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A put or patch of a mergeable row, as the log has it. {@link Edits} creates it, and apply turns
- * it into the row's next elements. Immutable.
+ * A put or patch of a row with the policy {@code merge}, as the log has it. {@link Edits} creates
+ * it, and apply turns it into the row's next {@link Elements}. Immutable.
+ *
+ * <p>An edit is a list of changes, each of which can clear a field, remove values from it, and add
+ * values. An assignment clears the field and adds the new value. Adding 2 to a counter only adds a
+ * value.
+ *
+ * <p>In a table of SQL, each write also repeats the row's plain fields as <b>fallbacks</b>, which
+ * show only if their field has no other element. Without them, an update that is concurrent with a
+ * deletion would leave a row with only the updated columns.
  */
 public final class Edit {
   /** Each write stores and sends the whole row, so sets must stay small. */
@@ -39,7 +47,10 @@ public final class Edit {
   private final boolean hasFallbacks;
   private final List<Change> changes;
 
-  /** Clears a field or not, then removes values from it, and then adds values. */
+  /**
+   * A change of one field: it clears the field if {@code clears} is set, or else takes out the
+   * {@code removed} values, and then adds the {@code added} values.
+   */
   record Change(Field field, boolean clears, List<Value> removed, List<Value> added) {
     Change {
       removed = List.copyOf(removed);
@@ -59,7 +70,10 @@ public final class Edit {
     this.changes = List.copyOf(changes);
   }
 
-  /** The edit that writes lost values again. They must not have a counter. */
+  /**
+   * The edit that writes the values of a conflict record again. They must not have a counter. A
+   * plain field is assigned its newest lost value, and other fields get all their values added.
+   */
   public static Edit repeating(Elements lost) {
     List<Change> changes = new ArrayList<>();
     lost.byField()
@@ -131,7 +145,10 @@ public final class Edit {
     fields.putAll(renewed);
   }
 
-  /** Only a region itself changes its running value, so no addition counts twice. */
+  /**
+   * Combines the added values with this region's element of a counter, maximum or minimum. Only a
+   * region itself changes its element, so no addition counts twice.
+   */
   private static void addRunning(List<Element> elements, Change change, Stamp stamp) {
     Field field = change.field();
     if (!change.added().isEmpty()) {
@@ -147,8 +164,11 @@ public final class Edit {
   }
 
   /**
-   * A member that is there gets the new stamp, and so survives a concurrent removal. Returns false
-   * if a set has grown past its limit. Concurrent additions may have taken it there already.
+   * Adds an element for each value. A set's member that is there already gets the new stamp, and so
+   * survives a concurrent removal.
+   *
+   * <p>Returns false if a new member takes the set past its limit. A set that concurrent additions
+   * have taken past the limit still accepts its present members.
    */
   private static boolean addEach(List<Element> elements, Change change, Stamp stamp) {
     Set<Value> members = new HashSet<>();

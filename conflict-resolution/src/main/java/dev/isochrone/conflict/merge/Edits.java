@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks puts and patches against a table's columns, and turns them into edits. Refuses with {@code
- * INVALID_DOCUMENT}.
+ * Checks puts and patches of a table with the policy {@code merge} against its columns, and turns
+ * them into {@link Edit edits}. Refuses with {@code INVALID_DOCUMENT}.
  */
 public record Edits(TableSpec table) {
   public Outcome<Edit> ofPut(Document document) {
@@ -37,7 +37,10 @@ public record Edits(TableSpec table) {
             counters.filter(name -> counters.fields().get(name) != Value.Null.NULL)));
   }
 
-  /** If SQL defines the table, a value that is added to a plain field is its fallback. */
+  /**
+   * The edit for a patch. In a table of SQL, a patch may also add a value to a plain field. That
+   * sets the field's fallback, which shows only if the field has no other value.
+   */
   public Outcome<Edit> ofPatch(Patch patch) {
     return of(patch, /* replacesRow= */ false);
   }

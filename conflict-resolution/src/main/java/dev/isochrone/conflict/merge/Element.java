@@ -5,8 +5,8 @@ import dev.isochrone.model.document.Value;
 import java.util.Comparator;
 
 /**
- * The smallest part of a mergeable row: a field's value, a member of a set, or one region's running
- * value.
+ * The smallest part of a row with the policy {@code merge}: a plain field's value, a member of a
+ * set, or one region's part of a counter, maximum or minimum.
  *
  * @param stamp that of the write that created it
  */

@@ -29,7 +29,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The content of a row with the policy {@code merge}. Immutable.
+ * The content of a row with the policy {@code merge}, as a set of elements. Immutable.
+ *
+ * <p>An element is a value with its field and the stamp of its write. A set has an element for each
+ * addition of a member. A counter, maximum or minimum has one for each region: if eu-west has added
+ * 1 and us-east 2, the counter has two elements and reads as 3. Any other field is <b>plain</b>,
+ * and shows its element with the greatest stamp.
  *
  * <p>Each version has all elements that its region had. An element survives among concurrent
  * versions unless one of them has seen it and lacks it. This is the observed-remove set without
@@ -69,8 +74,9 @@ public final class Elements {
   }
 
   /**
-   * A region whose disks went back has two lines of totals with a common start. Their sum would
-   * count that start twice.
+   * Keeps only the newest element of each region in each counter. A region that has returned on
+   * older disks can have two, which continue from a common start. Their sum would count that start
+   * twice.
    */
   private static List<Element> withoutEarlierTotals(NavigableSet<Element> elements) {
     Set<Map.Entry<Field, Origin>> totals = new HashSet<>();
@@ -95,6 +101,7 @@ public final class Elements {
     Element previous = null;
     for (int left = in.count(ELEMENT_BYTES_MIN); left > 0; left--) {
       Element next = new Element(Field.read(in), in.stamp(), DocumentCodec.decodeValue(in));
+      // A fallback that follows its field's element is stored without the value; see encode.
       read.add(
           (previous != null && next.isFallbackOf(previous))
               ? new Element(next.field(), next.stamp(), previous.value())
@@ -131,6 +138,7 @@ public final class Elements {
     return out.toBytes();
   }
 
+  /** What readers get. A fallback shows only if its field has no other element. */
   public Document toDocument() {
     SortedMap<String, Value> fields = new TreeMap<>();
     byField()
@@ -150,9 +158,11 @@ public final class Elements {
   public record Loss(Stamp loser, Stamp winner, Elements values) {}
 
   /**
-   * The values that a later concurrent write of their field hides here, but did not before. They
-   * stay in the row until the field is written again, so that their own region learns of their
-   * loss.
+   * The values of plain fields that are hidden here by a later concurrent write, but were not
+   * hidden in the earlier state {@code before}. They are grouped by the write that has lost them.
+   *
+   * <p>A hidden value stays in the row until its field is written again, so that its own region
+   * learns of the loss.
    */
   public List<Loss> lostSince(Supplier<Elements> before) {
     SortedMap<Element, Stamp> hidden = hidden();

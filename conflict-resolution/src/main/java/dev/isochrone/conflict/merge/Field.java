@@ -15,8 +15,9 @@ import java.util.Optional;
 /**
  * The name of a field, and how it merges. Rows and edits carry both, so apply needs no schema.
  *
- * @param type empty if the last write wins
- * @param isFallback whether its elements count only while the plain field of this name has none
+ * @param type counter, set, maximum or minimum; empty if the last write wins
+ * @param isFallback whether this is the fallback of the plain field with this name: a copy of its
+ * value that counts only while that field has no element; see {@link Edit}
  */
 record Field(String name, Optional<MergeType> type, boolean isFallback) {
   private static final int FALLBACK = 0x80;

@@ -10,8 +10,9 @@ import dev.isochrone.model.table.ConflictPolicy;
 import java.util.Optional;
 
 /**
- * The conflict records of mergeable rows. A record has the values that one write has lost. Its
- * fields can lose one after the other, so the record can grow.
+ * The conflict records of rows with the policy {@code merge}. A record has the values of one write
+ * that have lost against concurrent writes. The fields of that write can lose at different times,
+ * so the record can grow.
  */
 public final class LostValues {
   private LostValues() {}
@@ -50,6 +51,10 @@ public final class LostValues {
     return grown(first, all).merged(grown(second, all));
   }
 
+  /**
+   * The record with all these values. It keeps its state, unless it is decided and gains a value;
+   * then it is open again.
+   */
   private static ConflictRecord grown(ConflictRecord conflict, Elements all) {
     Elements.Loss loss =
         new Elements.Loss(conflict.loser().version().stamp(), conflict.winner().stamp(), all);

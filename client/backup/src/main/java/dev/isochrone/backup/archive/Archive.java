@@ -28,8 +28,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of one backup, compressed and encrypted with its own key. Each is bound to its name, so
- * a file that was renamed, or comes from another backup, is recognised. Thread-safe.
+ * Reads and writes the files of one backup in an object store. Thread-safe.
+ *
+ * <pre>
+ *   key         the backup's own data key, encrypted with the operator's wrapping key
+ *   manifests/  numbered states of the backup; the newest names all files that count
+ *   catalogs/   the cluster's tables, users and subjects, as read at some time
+ *   rows/       rows and their changes; see {@link Chain}
+ * </pre>
+ *
+ * <p>The files in the three folders are compressed, and encrypted with the data key. The encryption
+ * binds each file to its name, so a file that was renamed, or comes from another backup, is
+ * recognised.
  */
 public final class Archive {
   private static final String KEY = "key";
@@ -37,10 +47,10 @@ public final class Archive {
   private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + "/\\d{12}");
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("file of a backup", 1);
 
-  /** Stands in the wrapped key where a region's keys have the name of their region. */
+  /** A wrapped key is normally bound to the name of its region. A backup uses this name instead. */
   private static final Region KEY_OWNER = new Region("backup");
 
-  /** The older one can take the place of a damaged one. */
+  /** Two are kept, so that the older manifest can take the place of a damaged newest one. */
   private static final int MANIFESTS_KEPT = 2;
 
   private static final int COMPRESSION_LEVEL = 1;
@@ -117,7 +127,10 @@ public final class Archive {
     }
   }
 
-  /** A backup of 0.3.0 has only its catalogs. */
+  /**
+   * Derives the history of table changes by comparing successive catalogs. A manifest of release
+   * 0.3.0 has no stored history.
+   */
   private SavedHistory inferHistory(Manifest manifest) throws IOException {
     SavedHistory history = SavedHistory.NONE;
     Catalog previous = null;
@@ -130,8 +143,8 @@ public final class Archive {
         previous = next;
         unchangedUpTo = HlcTimestamp.MAX;
       } catch (BackupException e) {
-        // Verify and the restores to its moments name the damaged file. Other moments don't need
-        // it.
+        // Skips a damaged or missing catalog, because restores to other moments don't need it.
+        // `verify` and the restores that do need the file report it.
       }
     }
     return history;
@@ -145,7 +158,13 @@ public final class Archive {
                     .formatted(store, MANIFESTS)));
   }
 
-  /** Makes a manifest the newest. Returns false if another process has used its number first. */
+  /**
+   * Stores a manifest as the newest, and deletes all but the last two.
+   *
+   * <p>Returns false if another process has used its number first. That process may have deleted
+   * its manifest again, so the commit also counts as failed if a manifest with a greater number
+   * exists.
+   */
   public boolean commit(Manifest manifest) throws IOException {
     String name = manifestName(manifest.number());
     if (!store.create(name, encode(name, ManifestCodec.encode(manifest)))) {
@@ -233,7 +252,8 @@ public final class Archive {
    * @return the number of deleted files
    */
   int prune(HlcTimestamp floor) throws IOException {
-    // Listed first: these files are of the writer that the manifest names, or of earlier ones.
+    // The files are listed before the manifest is read. So they come from the writer that the
+    // manifest names, or from earlier writers, and no file of a later writer is deleted.
     List<String> listed = new ArrayList<>(store.list(FileName.ROWS));
     listed.addAll(store.list(FileName.CATALOGS));
     Manifest pruned;
@@ -262,6 +282,7 @@ public final class Archive {
         .findFirst();
   }
 
+  /** Matches the files that the manifest does not name, and that its writer can't add any more. */
   private static Predicate<String> obsoleteFiles(Manifest manifest) {
     Set<String> needed = Set.copyOf(manifest.fileNames());
     return name ->

@@ -22,7 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A backup as it was at one reading of its manifest.
+ * A backup as it was at one reading of its manifest. It tells the <b>moments</b>, the points in
+ * time, to which tables can be restored.
+ *
+ * <p>Normally a moment counts only if the backup has the rows of all homes up to it. If eu-west is
+ * away from 10:00 on, the moments end at 10:00. The view {@link #without} eu-west also has later
+ * moments, at which the rows of eu-west are still those of 10:00.
  *
  * @param newest its last catalog
  * @param away the regions whose latest rows its moments may lack; see {@link #without}
@@ -38,7 +43,10 @@ public record Backup(
     return new Backup(archive, manifest, archive.readCatalog(manifest, HlcTimestamp.MAX));
   }
 
-  /** The backup that also has the moments at which only the rows of these homes are missing. */
+  /**
+   * Returns a view that also has the moments at which only the latest rows of these regions are
+   * missing. It joins each {@link Branch} that leaves out no other region to its table.
+   */
   public Backup without(Set<Region> regions) {
     Map<Integer, SavedTable> tables = new TreeMap<>(manifest.tables());
     for (Branch branch : manifest.branches()) {
@@ -54,7 +62,7 @@ public record Backup(
         regions);
   }
 
-  /** The sets of regions that have been away together. */
+  /** The sets of regions that were away together, as branches and the cuts of failovers show. */
   public List<Set<Region>> outages() {
     return Stream.concat(
             manifest.branches().stream().map(Branch::without),
@@ -71,7 +79,7 @@ public record Backup(
     return moments;
   }
 
-  /** The option of a restore {@link #without} these regions. */
+  /** The command-line option for a restore {@link #without} these regions. */
   public static String optionFor(Set<Region> regions) {
     return regions.stream()
         .map(region -> "--without-latest " + region)
@@ -90,7 +98,12 @@ public record Backup(
     return moments;
   }
 
-  /** The moments at which these tables are restorable together, as far as they existed. */
+  /**
+   * The moments at which each of these tables is restorable or does not exist.
+   *
+   * <p>The time between a failover's cut and the end of that cut is left out, because the heirs may
+   * have only parts of transactions in it. That does not apply to a region in {@code away}.
+   */
   public RangeSet<HlcTimestamp> moments(List<SavedTable> tables) {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create();
     moments.add(Range.closedOpen(manifest.floor(), manifest.readAt().max(manifest.floor()).next()));
@@ -107,7 +120,10 @@ public record Backup(
     return moments;
   }
 
-  /** False only if the newest directory shows that the region was no home of the table. */
+  /**
+   * Whether a cut may have undone writes to a table. For a transactional table, this is false only
+   * if the newest directory shows that the failed region was no home of the table.
+   */
   private boolean mayHaveReverted(Cut cut, SavedTable saved) {
     Directory directory = newest.directory();
     Optional<TableSpec> table = directory.table(saved.spec().id()).filter(it -> !it.isRelocated());
@@ -120,7 +136,8 @@ public record Backup(
   }
 
   /**
-   * Keeps this much before the newest restorable moment, however old that is.
+   * Gives up the moments that are more than {@code kept} before the newest restorable moment, and
+   * deletes their files. The age counts from that moment, not from now.
    *
    * @return the number of deleted files
    */
@@ -138,7 +155,10 @@ public record Backup(
     return spans.isEmpty() ? "none" : String.join(", ", spans);
   }
 
-  /** The whole milliseconds whose end is among some moments. */
+  /**
+   * Rounds ranges of moments to whole milliseconds. A millisecond is included if its last hybrid
+   * timestamp is among the moments.
+   */
   public static List<Range<Instant>> spans(RangeSet<HlcTimestamp> moments) {
     return moments.asRanges().stream()
         .filter(span -> span.upperEndpoint().millis() > span.lowerEndpoint().millis())

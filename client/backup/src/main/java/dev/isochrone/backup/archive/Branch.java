@@ -9,10 +9,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The changes of a table's other homes, while the table's chain waits for regions that are away.
- * Without a branch, the outage of one home would keep the later rows of all homes out of the
- * backup.
+ * The changes of a table's healthy homes, saved while some of its other homes are away.
  *
+ * <p>A table's {@link Chain} advances only when all homes do. So without a branch, the outage of
+ * one home would keep the later rows of all homes out of the backup. A branch follows a second feed
+ * that leaves out the away regions, and has files of its own.
+ *
+ * @param without the away regions, whose changes the branch lacks
  * @param chain has no base, but continues the table's chain from the moment {@link Chain#from}
  */
 public record Branch(int tableId, Set<Region> without, Chain chain) {
@@ -29,8 +32,9 @@ public record Branch(int tableId, Set<Region> without, Chain chain) {
   }
 
   /**
-   * The table with a further chain, which has the files of the continued chain and then those of
-   * this branch. It comes first, so that it serves only the moments that no whole chain has.
+   * Returns the table with a further chain, which has the files of the continued chain and then
+   * those of this branch. The new chain is first in the list, and {@code SavedTable.chainAt}
+   * prefers later ones. So it serves only the moments that no chain with all homes has.
    */
   SavedTable addTo(SavedTable table) {
     Optional<Chain> joined =

@@ -12,20 +12,21 @@ import java.util.List;
  *
  * <pre>
  *   COPYING    the base is being scanned; nothing can be restored yet
- *   FOLLOWING  the feed continues at the token
- *   ENDED      it has a successor, its feed has ended, or its table is gone
+ *   FOLLOWING  the base is complete, and the table's feed continues at the token
+ *   ENDED      a newer chain has taken over, the feed has ended, or the table is gone
  * </pre>
  *
- * A multi-master table without history has no feed. Its base is a scan of the present, and stands
- * for all moments from the end of that scan until the end of the next one.
+ * <p>A multi-master table without history has no feed. Its base is a scan of the present, and
+ * stands for all moments from the end of that scan until the end of the next one.
  *
  * @param id unique in its backup
  * @param from the moment of the base
  * @param upTo the files have all changes up to this time
- * @param lastChange the time of the last change in the files; MIN if there is none. For a
- *     multi-master table it is MIN only if the chain has no feed
+ * @param lastChange the time of the last change in the files; MIN if there is none. A chain of a
+ * multi-master table that has a feed sets it to {@code from} when the base is complete, so there
+ * MIN marks a chain without a feed
  * @param resume continues the scan of the base
- * @param token continues the feed; empty if that begins at {@code from}
+ * @param token continues the feed; empty if the feed begins at {@code from}
  */
 public record Chain(
     int id,
@@ -64,6 +65,11 @@ public record Chain(
     return new Chain(id, Stage.COPYING, from, upTo, lastChange, scanToken, feedToken, files);
   }
 
+  /**
+   * Returns the chain with a complete base, after reading its feed up to {@code time}.
+   *
+   * @param change the time of the last change that was read; MIN if there was none
+   */
   public Chain following(Bytes feedToken, HlcTimestamp time, HlcTimestamp change) {
     return new Chain(
         id,

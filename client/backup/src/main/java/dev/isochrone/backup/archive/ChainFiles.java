@@ -4,11 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files of a chain. They are numbered, so a manifest stays small however many there are. Their
- * names also have their writer, so a process that was replaced can't put a file into the chain.
+ * The files of a {@link Chain}. They are numbered, so a manifest stores only their counts, and
+ * stays small however many there are.
  *
+ * <p>A file's name also has the id of its writer, the run of the backup process that wrote it. So a
+ * process that another one has replaced can't put a file into the chain.
+ *
+ * @param bytes the total size of the chain's own files
  * @param earlier files of another chain that come first. Only a {@link Branch} that is being
- *     restored has any
+ * restored has any
  */
 public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
   static final ChainFiles NONE = new ChainFiles(List.of(), 0);

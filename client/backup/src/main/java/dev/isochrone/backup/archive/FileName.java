@@ -6,15 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a file of rows or of a catalog.
+ * The name of a file of rows or of a catalog: {@code folder/id-index-writer}.
  *
  * @param id of the chain or catalog. A manifest has not used the ids above its last one
+ * @param index the file's position in its chain; 0 for a catalog
+ * @param writer the id of the backup's writer that created the file
  */
 record FileName(String folder, int id, int index, long writer) {
   static final String ROWS = "rows";
   static final String CATALOGS = "catalogs";
 
-  /** A file that was never finished has a further ending. */
+  /** Also matches the temporary name of a file that was never finished, which has a suffix. */
   private static final Pattern FORM =
       Pattern.compile("(\\w+)/(\\d{9})-(\\d{9})-([0-9a-f]{16})(\\..*)?");
 

@@ -19,10 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The changes between two catalogs that the directory has not recorded, because it was below format
- * level 4 or has forgotten them. The catalogs give the times of drops and loads. A new table is
- * assumed to exist from the earliest possible time. If SQL has changed a table, its definition in
- * between is in doubt. Pure; used once.
+ * Reconstructs how tables were created, altered and dropped between two catalogs, where the
+ * directory has no record of it. That happens if the directory was below format level 4, or has
+ * forgotten the changes. Pure; used once.
+ *
+ * <p>The class compares the tables at both ends of this gap. The catalogs give the times of drops
+ * and loads. A new table is assumed to exist from the earliest possible time. If SQL has altered a
+ * table, the time of that is unknown. The result then has a <b>doubt</b> for the table, which
+ * excludes the gap from the table's restorable moments.
  */
 final class InferredChanges {
   private final Directory previous;
@@ -30,17 +34,24 @@ final class InferredChanges {
   private final HlcTimestamp from;
   private final HlcTimestamp until;
 
-  /** The tables in use at both ends, and those that were dropped in between and are kept. */
+  /**
+   * The tables in use at the start of the gap, by id. {@code after} has those at its end, and
+   * {@code dropped} those that were dropped within the gap and are kept.
+   */
   private final Map<Integer, TableSpec> before;
 
   private final Map<Integer, TableSpec> after;
   private final Map<Integer, TableSpec> dropped = new HashMap<>();
 
+  /** When each name became free, because its table was dropped or replaced within the gap. */
   private final Map<TableName, HlcTimestamp> freedNames = new HashMap<>();
   private final List<TableHistory.Change> changes = new ArrayList<>();
   private final List<SavedHistory.Doubt> doubts = new ArrayList<>();
 
-  /** Covers the time up to the first recorded change. */
+  /**
+   * Finds the gap. It begins after {@code unchangedUpTo}, when the previous catalog was last read,
+   * and ends at the first recorded change, or else at the next catalog.
+   */
   InferredChanges(
       Catalog previous,
       HlcTimestamp unchangedUpTo,
@@ -53,6 +64,7 @@ final class InferredChanges {
     this.before = new TreeMap<>(previous.directory().sqlTables().inUseById());
     this.after = new TreeMap<>(next.directory().sqlTables().inUseById());
     next.directory().tables().values().forEach(this::addIfDropped);
+    // Undoes the recorded changes, which gives the tables at the end of the gap.
     for (TableHistory.Change change : Lists.reverse(recorded)) {
       change.undo(after);
       dropped.remove(change.tableId());
@@ -67,6 +79,10 @@ final class InferredChanges {
     }
   }
 
+  /**
+   * Handles the tables in the order in which they went out of use, so that a name is known to be
+   * free before its next table is handled.
+   */
   SavedHistory toHistory() {
     Maps.toMap(Sets.union(TableHistory.changedIds(before, after), dropped.keySet()), this::endOf)
         .entrySet()
@@ -77,6 +93,11 @@ final class InferredChanges {
     return new SavedHistory(changes, doubts);
   }
 
+  /**
+   * Adds the change that created or altered a table, and the change that ended its use, if any.
+   *
+   * @param end when the table went out of use; MAX if it is still in use
+   */
   private void infer(int id, HlcTimestamp end) {
     Optional<TableSpec> first = Optional.ofNullable(before.get(id));
     TableSpec last =
@@ -99,11 +120,18 @@ final class InferredChanges {
     }
   }
 
+  /** Adds a change. {@code replaced} is the table before the change; empty for a creation. */
   private void add(HlcTimestamp at, int id, Optional<TableSpec> replaced) {
     changes.add(new TableHistory.Change(next.version(), at.min(until), id, replaced));
   }
 
-  /** A load keeps the schema version. After an undrop, it may have replaced any earlier table. */
+  /**
+   * Whether SQL has altered a table since the previous catalog, which its schema version shows.
+   *
+   * <p>A load gives a table a new id, but keeps the schema version. So a table with a new id is
+   * compared with its predecessors. After an undrop, the load may have replaced any of them, so the
+   * lowest version counts. A table without predecessors began with version 1.
+   */
   private boolean wasRedefined(TableSpec table) {
     int known =
         previous
@@ -117,11 +145,17 @@ final class InferredChanges {
     return table.attributes().hasDefinition() && table.versions().schema() != known;
   }
 
-  /** Whether a table had this name, and was renamed or undropped at an unknown time. */
+  /**
+   * Whether a table of the previous catalog had this name, and gave it up at an unknown time, by a
+   * rename or an undrop.
+   */
   private boolean isTaken(TableName name) {
     return previous.table(name).isPresent() && !freedNames.containsKey(name);
   }
 
+  /**
+   * The earliest time at which a new table can have existed: its name was free, and it was loaded.
+   */
   private HlcTimestamp startOf(TableSpec table) {
     return freedNames
         .getOrDefault(table.name(), from)
@@ -129,6 +163,7 @@ final class InferredChanges {
         .max(table.load().loadedAt());
   }
 
+  /** When a table was dropped or replaced by a load, or else the gap's end; MAX if it is in use. */
   private HlcTimestamp endOf(int id) {
     if (after.containsKey(id)) {
       return HlcTimestamp.MAX;

@@ -18,15 +18,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The state of a backup. Only the manifest with the greatest number counts, and only the files that
- * it names. So a writer can be killed at any point.
+ * The state of a backup: which tables it has, and which files hold their rows and definitions. Rows
+ * are in the {@link Chain chains} of each table. Definitions are in <b>catalogs</b>, which are
+ * copies of the cluster's directory, users and subjects.
  *
- * @param writer the process that continues the backup; any other one stops when it sees this
+ * <p>Only the manifest with the greatest number counts, and only the files that it names. So the
+ * backup process can be killed at any point.
+ *
+ * @param writer the id of the writer that continues the backup; any other writer stops when it sees
+ * this
  * @param readAt the time of the last catalog that was read. Later tables are not known
  * @param floor earlier moments were pruned, or precede the backup
- * @param lastId of any chain or catalog
+ * @param lastId the greatest id that any chain or catalog has got
  * @param catalogs the oldest first; at least one
  * @param tables by their ids
+ * @param history when tables were created, altered and dropped
+ * @param branches the changes that were saved while regions were away
  */
 public record Manifest(
     long number,
@@ -82,7 +89,9 @@ public record Manifest(
         List.of());
   }
 
-  /** The same state as the successor of a manifest. */
+  /**
+   * Returns this state with the number that follows {@code previous}, and with the given writer.
+   */
   public Manifest after(Manifest previous, long nextWriter) {
     return new Manifest(
         previous.number + 1,
@@ -157,14 +166,19 @@ public record Manifest(
         .orElse(catalogs.get(0));
   }
 
-  /** The next catalog, if it may have been in force at this moment already. */
+  /**
+   * The next catalog, if the moment lies between the last reading of its predecessor and its own
+   * first reading. It may then have been in force at the moment already.
+   */
   public Optional<SavedCatalog> catalogMaybeAt(HlcTimestamp moment) {
     return catalogs.stream()
         .filter(catalog -> moment.isAfter(catalog.unchangedUpTo) && catalog.since.isAfter(moment))
         .findFirst();
   }
 
-  /** Without what only moments before this time need. */
+  /**
+   * Returns the manifest without the chains, tables and catalogs that only earlier moments need.
+   */
   public Manifest prunedTo(HlcTimestamp time) {
     SortedMap<Integer, SavedTable> kept = new TreeMap<>(tables);
     kept.replaceAll((id, table) ->
@@ -184,7 +198,11 @@ public record Manifest(
         branches.stream().filter(branch -> isNeeded(kept, branch, time)).toList());
   }
 
-  /** A branch can begin before the floor, because its table's chain has gone on for a moment. */
+  /**
+   * Whether a prune keeps a branch. A branch is useless once the chain that it continues is pruned.
+   * That can happen, because a branch can begin before the floor if its table's chain has gone on
+   * for a moment.
+   */
   private static boolean isNeeded(
       Map<Integer, SavedTable> kept, Branch branch, HlcTimestamp floor) {
     SavedTable table = kept.get(branch.tableId());
@@ -194,8 +212,9 @@ public record Manifest(
   }
 
   /**
-   * Without what a prune has taken from an earlier manifest of the same writer. A prune by release
-   * 0.4.0 takes all branches.
+   * Repeats in this manifest a prune that another process has made of an earlier manifest of the
+   * same writer. Besides raising the floor, it drops the branches that {@code pruned} has lost,
+   * because a prune by release 0.4.0 removes all branches.
    */
   public Manifest prunedLike(Manifest pruned) {
     Set<Integer> kept = pruned.chains().map(Chain::id).collect(Collectors.toSet());
@@ -208,7 +227,10 @@ public record Manifest(
         .prunedTo(pruned.floor);
   }
 
-  /** A restore to any moment needs the newest erasures. */
+  /**
+   * Whether a prune keeps a chain: it is still open, or has moments from the floor on. The newest
+   * chain of the table of erasures always stays, because a restore to any moment needs it.
+   */
   private static boolean isNeeded(SavedTable table, Chain chain, HlcTimestamp floor) {
     return chain.stage() != Chain.Stage.ENDED
         || !floor.isAfter(chain.upTo())
@@ -221,7 +243,7 @@ public record Manifest(
     return tables.values().stream().filter(table -> BackupTables.isOfUsers(table.spec())).toList();
   }
 
-  /** The last of some moments. */
+  /** The last of some moments, whose ranges must exclude their upper ends. */
   public static Optional<HlcTimestamp> newestOf(RangeSet<HlcTimestamp> moments) {
     return moments.isEmpty()
         ? Optional.empty()
@@ -242,7 +264,10 @@ public record Manifest(
         branches.stream().map(Branch::chain));
   }
 
-  /** Whether the writer may yet add this file to a later manifest. */
+  /**
+   * Whether the writer may yet add this file to a later manifest: the file is the writer's own, and
+   * its id is new or is that of an open chain.
+   */
   boolean mayAdd(FileName file) {
     return file.writer() == writer
         && (file.id() > lastId

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** Encodes the manifests of backups. */
 final class ManifestCodec {
-  /** By their stored numbers. */
+  /** A stage is stored as its position in this list. */
   private static final List<Chain.Stage> STAGES =
       List.of(Chain.Stage.COPYING, Chain.Stage.FOLLOWING, Chain.Stage.ENDED);
 
@@ -64,7 +64,7 @@ final class ManifestCodec {
     out.u64(chain.files().bytes());
   }
 
-  /** Reads all but the history, which follows unless 0.3.0 has written the manifest. */
+  /** Reads the fields before the history. A manifest of release 0.3.0 ends after them. */
   static Manifest decodeHead(ByteReader in) throws FormatException {
     return new Manifest(
         in.u64(),

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The changes that lead back from the newest catalog of a backup to its floor. Pure.
+ * When the cluster's tables were created, altered and dropped during a backup. Each change has the
+ * table as it was before. So undoing the changes, starting from the newest catalog, gives the
+ * tables at any moment back to the backup's floor. Pure.
  *
  * @param changes ascending by time
  */
@@ -18,7 +20,8 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
   static final SavedHistory NONE = new SavedHistory(List.of(), List.of());
 
   /**
-   * The name, definition or rows of a table are unknown in a span, which excludes {@code until}.
+   * A span in which the name, definition or rows of a table are unknown, so that the table can't be
+   * restored to it. The span excludes {@code until}.
    */
   public record Doubt(int tableId, HlcTimestamp from, HlcTimestamp until) {}
 
@@ -28,7 +31,8 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
   }
 
   /**
-   * Adds what has happened between two catalogs.
+   * Adds the changes between two catalogs: those that the directory has recorded, and before them
+   * those that must be inferred.
    *
    * @param unchangedUpTo when the previous catalog was last read
    */
@@ -36,7 +40,8 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
     List<TableHistory.Change> recorded = next.history().after(previous.version()).changes();
     SavedHistory inferred =
         new InferredChanges(previous, unchangedUpTo, next, recorded).toHistory();
-    // A controller whose clock is far ahead must not delay all later changes.
+    // The times come from different clocks, so each is raised to that of the change before it. They
+    // are also capped, or a controller whose clock is far ahead would delay all later changes.
     HlcTimestamp latest =
         HlcTimestamp.endOf(next.at().millis() + HybridClock.OFFSET_MAX.toMillis());
     List<TableHistory.Change> all = new ArrayList<>(changes);

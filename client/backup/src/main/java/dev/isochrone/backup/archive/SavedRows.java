@@ -8,7 +8,7 @@ import dev.isochrone.model.bytes.FormatException;
 import java.util.List;
 
 /**
- * A file of a chain.
+ * The content of one file of a {@link Chain}: rows of its base, changes, or both.
  *
  * @param upTo later files have no change up to this time; MIN within the base
  */

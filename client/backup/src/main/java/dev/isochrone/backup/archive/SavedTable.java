@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A table in a backup.
+ * A table in a backup, with the {@link Chain chains} that hold its rows.
  *
  * @param spec its last known definition, under its own name also after a drop
- * @param since it had no rows for this backup before. MIN if it is older than the backup
+ * @param since before this time, the table had no rows that belong into this backup. MIN if it is
+ * older than the backup
  * @param until when it was dropped or replaced, or left this backup; MAX if it has not
  * @param chains the oldest first
  */
@@ -45,7 +46,7 @@ public record SavedTable(
     return spec.attributes().links().kind() != Links.Kind.NO_ROWS;
   }
 
-  /** The chain with the fewest changes before a moment. */
+  /** The newest chain that can restore a moment. It has the fewest changes to replay. */
   public Optional<Chain> chainAt(HlcTimestamp moment) {
     return Streams.findLast(chains.stream().filter(chain -> chain.moments().contains(moment)));
   }

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Seals the documents of subjects with the subjects' own keys, so that the destruction of such a
- * key reaches backups too. Not thread-safe.
+ * Seals (encrypts) the saved documents of a subject with the subject's own key, and opens them
+ * again. So destroying that key makes the subject's rows unreadable in backups too. Not
+ * thread-safe.
  */
 public final class SubjectCipher {
   private final Function<WrappingKeyUri, WrappingKey> wrappingKeys;
@@ -36,7 +37,7 @@ public final class SubjectCipher {
     return subjects.isEmpty() ? Optional.empty() : subjects.ofRow(keyOf(table, row));
   }
 
-  /** Seals a row. That of an erased subject becomes a deletion. */
+  /** Seals a row. A row of an erased subject becomes a deletion. */
   public SavedRows.Row seal(Subject subject, TableSpec table, SavedRows.Row row)
       throws WrappingKeyException {
     if (subject.isErased()) {
@@ -72,6 +73,10 @@ public final class SubjectCipher {
     return key;
   }
 
+  /**
+   * The key by which a row's subject is found, and to which its seal is bound. It has the table's
+   * first id, which loads don't change, and a fixed slot.
+   */
   private static StoredKey keyOf(TableSpec table, SavedRows.Row row) {
     return StoredKey.row(table.firstId(), Slot.FIRST, row.key());
   }

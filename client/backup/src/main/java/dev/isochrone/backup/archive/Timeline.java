@@ -18,7 +18,13 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The names and definitions of all tables of a cluster, at each moment of a backup. Immutable. */
+/**
+ * The names and definitions of all tables of a cluster, at each moment of a backup. Immutable.
+ *
+ * <p>It starts from the newest catalog, and undoes the saved changes from the last to the first.
+ * Each change ends one {@code Period} of its table or begins one, or both. For example, a table
+ * that was renamed once has two periods.
+ */
 public final class Timeline {
   /** By the ids of their tables, the newest first. */
   private final ListMultimap<Integer, Period> periods = ArrayListMultimap.create();
@@ -68,7 +74,10 @@ public final class Timeline {
         .orElse(HlcTimestamp.MIN);
   }
 
-  /** The moments at which a table was in use and in this backup, or took writes after its drop. */
+  /**
+   * The moments at which a table was in use and in this backup. Nodes take writes until they hear
+   * of a drop, so the time from the drop to the table's {@code until} is included.
+   */
   public RangeSet<HlcTimestamp> lifeOf(SavedTable table) {
     int id = table.spec().id();
     RangeSet<HlcTimestamp> life = TreeRangeSet.create(periodsOf(id).map(Period::moments).toList());

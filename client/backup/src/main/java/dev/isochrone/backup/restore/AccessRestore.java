@@ -18,8 +18,12 @@ record AccessRestore(IsochroneClient client, RegionMap regions, Consumer<String>
     void run() throws RefusedException;
   }
 
-  /** Leaves out what the cluster refuses. That can only give a caller fewer rights. */
+  /**
+   * Creates the users, then the roles, then the grants. What the cluster refuses as invalid is left
+   * out with a note, which can only give a caller fewer rights.
+   */
   void run(AccessPolicy saved) throws RefusedException {
+    // The names that were refused. They may belong to others here, so they get no grants.
     Set<Principal> others = new HashSet<>();
     for (Map.Entry<String, PasswordKey> user : saved.users().entrySet()) {
       if (!attempt(

@@ -27,14 +27,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A table and its domains, as a restore will create them.
+ * A table and its residency domains, as a restore will create them. The restore uses it to check
+ * the home of each saved row before it creates anything.
  *
- * @param directory has just these, and the regions of the cluster
+ * @param directory a made-up directory with only this table, its domains, and the cluster's regions
  */
 record Destination(Directory directory, TableSpec table) {
   /**
-   * A domain that the cluster has already keeps its regions. The table gets its ttl, its definition
-   * and its survival at the end.
+   * Translates a saved table to the cluster's regions. A domain that the cluster has already keeps
+   * its regions. The table lacks its ttl, its SQL definition and its option {@code survive}, which
+   * the restore sets after the last row.
    */
   static Destination of(Selection.Part part, RegionMap regions, Directory cluster)
       throws IOException {
@@ -83,7 +85,11 @@ record Destination(Directory directory, TableSpec table) {
     }
   }
 
-  /** The number of the copy is unique, because no two tables follow the same id under one name. */
+  /**
+   * Records from which saved table the new one is restored, so that erasures find both. The number
+   * of the copy hashes the cluster's last table id with the new name. It is unique, because no two
+   * tables are created under one name after the same id.
+   */
   private static Ancestry ancestry(Selection.Part part, Directory cluster) {
     ByteWriter copy =
         new ByteWriter()
@@ -113,7 +119,10 @@ record Destination(Directory directory, TableSpec table) {
         old.homeDomains());
   }
 
-  /** The domain of a dropped table may have been dropped too. */
+  /**
+   * Searches the saved catalogs for a domain, the newest first. The last catalog is not enough,
+   * because the domain of a dropped table may have been dropped too.
+   */
   private static ResidencyDomain findDomain(Selection.Part part, DomainName name)
       throws IOException {
     Manifest manifest = part.backup().manifest();

@@ -28,21 +28,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The rows in which a restore sets a foreign key to null, and their new index entries. Not
+ * The rows in which a restore sets a foreign key to null, because their parents were erased. Not
  * thread-safe.
+ *
+ * <p>For example, a restored order keeps its row, but loses the {@code customer_id} of an erased
+ * customer. A restore writes index entries as plain rows, so this class also computes the new
+ * entries of each index on that column.
+ *
+ * <p>Call {@link #add} for each foreign key, then {@code computeEntries} for each table, and then
+ * {@code apply} for each file.
  */
 final class DetachedRows {
-  /** The null fields of each row, by the id of its table. */
+  /** The fields to set to null, by the id of the table and the key of the row. */
   private final Map<Integer, Map<Key, Document>> nulls = new HashMap<>();
 
   private final SetMultimap<Index, Key> changed = HashMultimap.create();
+  /** The new index entries, which replace the saved entries of the changed rows. */
   private final Map<IndexPart, Map<Key, List<Document>>> entries = new HashMap<>();
 
   private record IndexPart(int tableId, Optional<DomainName> domain) {}
 
   /**
-   * Says why a restore can't set a key to null. It has no node, so it can neither evaluate
-   * expressions nor choose homes.
+   * Says why a restore can't set a foreign key to null; empty if it can. The restore runs outside
+   * the nodes, so it can neither evaluate expressions nor choose homes.
+   *
+   * <p>The key's columns must be nullable plain fields, and none of these may depend on them: a
+   * check, a foreign key that refers to them, a {@code MATCH FULL} key that would become partly
+   * null, or an index whose new entries the restore can't compute or can't be sure are unique.
    */
   static Optional<String> findObstacle(Schema schema, Reference reference) {
     Table child = reference.child();
@@ -82,6 +94,9 @@ final class DetachedRows {
                 && !Collections.disjoint(index.inputs(), reference.nullableColumns()));
   }
 
+  /**
+   * Notes that these rows of the child table get nulls in the nullable columns of a foreign key.
+   */
   void add(Reference reference, Set<Key> rows) {
     Table child = reference.child();
     Map<Key, Document> own = nulls.computeIfAbsent(child.spec().id(), any -> new HashMap<>());
@@ -97,7 +112,10 @@ final class DetachedRows {
     return changed.get(index);
   }
 
-  /** Call it after the last {@link #add}, because an index can have the columns of two keys. */
+  /**
+   * Computes the new index entries from the last version of each changed row. Call it after the
+   * last {@link #add}, because an index can have the columns of two foreign keys.
+   */
   void computeEntries(PartReader reader, Table table, Selection.Part part)
       throws IOException, FormatException {
     Map<Key, Document> own = nulls.get(table.spec().id());
@@ -131,7 +149,11 @@ final class DetachedRows {
     }
   }
 
-  /** Changes the rows of a file. New entries join the first file of their index. */
+  /**
+   * Changes the rows that were read from a file. Detached rows get their nulls. The new entries of
+   * an index are all added to its first file, and replace saved entries with the same keys in any
+   * file.
+   */
   void apply(Selection.Part part, String file, Map<Key, List<Document>> rows) {
     int id = part.table().spec().id();
     Map<Key, Document> own = nulls.getOrDefault(id, Map.of());

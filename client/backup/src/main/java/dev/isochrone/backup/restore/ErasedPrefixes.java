@@ -19,15 +19,24 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Erasures that have the same key columns. It knows only digests of their values. Not thread-safe.
+ * A set of erasures that name the same leading key columns, such as {@code customer_id}. It tells
+ * whether a saved version of a row is erased: the row's key must begin with an erased prefix, and
+ * the version must not be later than that erasure.
+ *
+ * <p>The records of erasures have only digests of the prefixes, so a row is tested by computing the
+ * digest of its own prefix. Not thread-safe.
  */
 final class ErasedPrefixes {
   private final List<ErasureScope.Field> key;
   private final UnaryOperator<Key> digest;
 
-  /** Present if the erasures follow foreign keys; see {@link ErasureScope#HOMES}. */
+  /**
+   * Present if the erasures follow foreign keys. If it is not empty, it lists the homes in which
+   * the prefixes are erased, separated by commas; see {@link ErasureScope#HOMES}.
+   */
   private final Optional<String> homes;
 
+  /** The time of the latest erasure of each prefix, by its digest. */
   private final Map<Key, HlcTimestamp> times = new HashMap<>();
   private HlcTimestamp last = HlcTimestamp.MIN;
 
@@ -55,7 +64,12 @@ final class ErasedPrefixes {
   }
 
   /**
-   * Tests the versions of a table, if its keys have these columns at the start or after their home.
+   * Returns a test for the versions of a table; empty if its keys don't begin with the erased
+   * columns.
+   *
+   * <p>For erasures that follow foreign keys, the columns may also come second, after the home with
+   * which a table with a locality begins its keys. If such a table has residency by home, only rows
+   * in the erasures' homes match.
    */
   Optional<BiPredicate<Key, HlcTimestamp>> byKeyOf(TableSpec table) {
     int start = Collections.indexOfSubList(ErasureScope.Field.ofKey(table, key.size() + 1L), key);

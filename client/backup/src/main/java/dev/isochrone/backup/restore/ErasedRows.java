@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * The versions that a restore leaves out of one table.
+ * The versions of one table's rows that a restore leaves out because of erasures.
  *
- * <p>Usually a row's key tells whether it is erased. The entries of an index, and rows that got
- * another key later, must be searched for in an extra pass over their files. Not thread-safe.
+ * <p>Usually a row's key tells whether it is erased, and the tests in {@code byKey} decide. The
+ * entries of an index, and rows that got another key in a later rewrite, must be searched for in an
+ * extra pass over their files. The {@code add} methods do so, and note their results in {@code
+ * found}. Not thread-safe.
  */
 final class ErasedRows {
   private final HlcTimestamp moment;
@@ -27,7 +29,8 @@ final class ErasedRows {
 
   /**
    * The rows that a search has found, each with the time up to which all its versions are left out.
-   * Leaving out only the erased version would bring back the one that it has replaced.
+   * MAX means all versions. Leaving out only the erased version would bring back the one that it
+   * has replaced.
    */
   private final Map<Key, HlcTimestamp> found = new HashMap<>();
 
@@ -48,7 +51,10 @@ final class ErasedRows {
         || byKey.stream().anyMatch(prefixes -> prefixes.test(key, time));
   }
 
-  /** Whether a search has found a row's last version. Otherwise that may need older chunks. */
+  /**
+   * Whether a search has found that all versions of a row are left out. Only then may the chunks of
+   * the row's large values be left out too, because a version that stays may use older chunks.
+   */
   boolean containsLast(Key key) {
     return HlcTimestamp.MAX.equals(found.get(key));
   }
@@ -64,11 +70,16 @@ final class ErasedRows {
     return hasNew;
   }
 
+  /** Leaves out all rows of the table. */
   void addAll() {
     hasAll = true;
   }
 
-  /** Finds the entries of an index that belong to some versions of rows. */
+  /**
+   * Leaves out the entries of an index that point to certain rows.
+   *
+   * @param rows tests the key of the row to which an entry points, and the entry's time
+   */
   void addEntries(PartReader reader, Selection.Part index, BiPredicate<Key, HlcTimestamp> rows)
       throws IOException, FormatException {
     reader.forEach(
@@ -84,8 +95,13 @@ final class ErasedRows {
   }
 
   /**
-   * Finds the rows that were erased under a later key. It follows each row to its deletion or to
-   * the rewrite, because the columns of that key may have been filled or changed after the moment.
+   * Finds the rows that were erased under a key that a later rewrite gave them. For example, the
+   * table was keyed by {@code id} at the restore's moment, then by {@code email}, and the erasure
+   * names an email address.
+   *
+   * <p>It follows each row to its deletion or to the rewrite, because the columns of the later key
+   * may have been filled or changed after the moment. A later version with a known later key
+   * decides whether the row is left out.
    *
    * @return false if the later key of any row is unknown
    */
@@ -121,7 +137,11 @@ final class ErasedRows {
     return unknown.isEmpty();
   }
 
-  /** The deletion of an erased version is left out too, because its key may have erased values. */
+  /**
+   * Notes the next version of a row. An erased version hides the whole row, until a version follows
+   * that is not erased. Then only the earlier versions stay hidden. If that next version is a
+   * deletion, it is hidden too, because its key may have erased values.
+   */
   private void add(PartReader.Version version, boolean isErased) {
     if (isErased) {
       found.put(version.key(), HlcTimestamp.MAX);

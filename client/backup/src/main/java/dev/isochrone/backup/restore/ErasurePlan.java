@@ -38,19 +38,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What erasures change in a restore. The restore leaves out erased rows and their index entries,
- * and brings the materialized views of their tables without rows. An erasure that has followed
- * foreign keys also takes the children that were deleted before it. Other children are detached if
- * their foreign key says so; otherwise they stop the restore. Used by one thread.
+ * Works out what erasures change in a restore, so that erased data does not come back. Call {@code
+ * make} once, and then read the backup's files through {@code read}. Used by one thread.
+ *
+ * <p>The restore leaves out erased rows and their index entries. Materialized views of their tables
+ * come back without rows.
+ *
+ * <p>An erasure that has followed foreign keys also takes the children along, even those that were
+ * deleted before it. Other children of an erased row are <b>detached</b> if their foreign key says
+ * so: the key is set to null. Otherwise they stop the restore. For example, erasing a customer
+ * leaves out the customer's orders, and detaches the users whom the customer has invited.
  */
 final class ErasurePlan {
   private final Erasures erasures;
   private final Schema schema;
   private final HlcTimestamp moment;
 
-  /** The earliest moment of any restored row. The rows may predate any later erasure. */
+  /**
+   * The earliest moment as of which any row is restored. It is before {@code moment} if a home was
+   * away. An erasure after it may concern rows that the restore brings back.
+   */
   private final HlcTimestamp oldest;
 
+  /** The saved rows to restore, by table id. A table has one part for each residency domain. */
   private final ListMultimap<Integer, Selection.Part> parts;
   private final List<Backup> backups;
   private final PartReader reader;
@@ -86,7 +96,13 @@ final class ErasurePlan {
     this.definitions = new Draft(schema);
   }
 
-  /** Reads the files that it needs, and refuses a restore that can't be right. */
+  /**
+   * Reads the files that the plan needs, and refuses a restore that can't be right.
+   *
+   * <p>It first finds the erased rows of the restored tables and of their parents, direct or not.
+   * Then it follows the foreign keys down to the children, and checks the children that remain.
+   * Views and index entries come last, because they depend on all that.
+   */
   void make() throws IOException, FormatException {
     List<Table> restored =
         schema.tables().stream()
@@ -156,13 +172,18 @@ final class ErasurePlan {
     return parts.get(table.id());
   }
 
+  /** The groups of erasures for a table that have any erasure after {@code oldest}. */
   private List<ErasedPrefixes> erasedLater(TableSpec table) {
     return erasures.of(table, oldest, notes::add).stream()
         .filter(each -> each.hasAnyAfter(oldest))
         .toList();
   }
 
-  /** A view may show rows that were deleted long before the moment, so any erasure counts. */
+  /**
+   * Whether a materialized view may show erased rows of its sources, direct or not. A view may show
+   * rows that were deleted long before the moment, so any later erasure counts, even if it matches
+   * no restored row.
+   */
   private boolean showsErasedRows(Table table) {
     Traverser<Table> sources =
         Traverser.forGraph(each ->
@@ -173,7 +194,10 @@ final class ErasurePlan {
         .anyMatch(source -> !erasedLater(source.spec()).isEmpty() || shortened.contains(source));
   }
 
-  /** The nodes fill a continuous view by themselves once they find no record of its progress. */
+  /**
+   * Leaves out all rows of a materialized view. An ordinary view is marked as not populated. The
+   * nodes fill a continuous view by themselves once they find no record of its progress.
+   */
   private void emptyView(Table table) {
     table.specs().forEach(spec -> rowsOf(spec).addAll());
     Materialization view = table.materialization().orElseThrow();
@@ -192,6 +216,10 @@ final class ErasurePlan {
                         : "run REFRESH MATERIALIZED VIEW"));
   }
 
+  /**
+   * Handles the erasures that name other key columns than the saved table has, because a rewrite
+   * changed its key after the moment. Refuses the restore if their rows can't be found.
+   */
   private void findByLaterKeys(TableSpec table) throws IOException, FormatException {
     for (ErasedPrefixes prefixes : erasedLater(table)) {
       if (prefixes.byKeyOf(table).isPresent() || findByLaterKey(table, prefixes)) {
@@ -244,7 +272,10 @@ final class ErasurePlan {
     }
   }
 
-  /** The backup may lack the records of a subject's erasure. */
+  /**
+   * Leaves out the rows of erased subjects, and marks their table so that the children follow. It
+   * searches the rows, because the backup may lack the records of a subject's erasure.
+   */
   private void findSubjects(Table table) throws IOException, FormatException {
     for (Selection.Part part : savedParts(table.spec())) {
       Map<Key, Boolean> found = reader.rowsOfErasedSubjects(part);
@@ -257,6 +288,7 @@ final class ErasurePlan {
     }
   }
 
+  /** Leaves out the children of erased rows, and their children, until no further row is found. */
   private void followForeignKeys(Set<Table> tables) throws IOException, FormatException {
     Set<Table> due = new LinkedHashSet<>(Sets.intersection(tables, cascading));
     while (!due.isEmpty()) {
@@ -273,14 +305,17 @@ final class ErasurePlan {
   }
 
   /**
-   * The records don't tell which table an erasure has named, so any row that refers to its own
-   * table counts as another person.
+   * What an erasure of the parent does to the children. The records don't tell which table an
+   * erasure has named, so this assumes that it named the parent. A row that refers to its own table
+   * thus counts as another person, and is not erased by default.
    */
   private static Action actionOf(Reference reference) {
     return reference.onErase(reference.parent());
   }
 
-  /** Returns whether it has found further rows. */
+  /**
+   * Leaves out the children of erased parents. Returns whether any of them was not left out yet.
+   */
   private boolean eraseChildren(Reference reference) throws IOException, FormatException {
     Table child = reference.child();
     boolean hasFound = false;
@@ -299,7 +334,8 @@ final class ErasurePlan {
   }
 
   /**
-   * With residency by home, a foreign key holds within each domain.
+   * Finds the rows of one part whose parents are erased. With residency by home, a foreign key
+   * holds within each domain, so only the parents of the children's domain count.
    *
    * @param countsUnsaved whether a parent that the backup lacks counts as erased
    */
@@ -342,6 +378,10 @@ final class ErasurePlan {
     return saved;
   }
 
+  /**
+   * Handles the restored children that still refer to erased parents. It detaches them if it can.
+   * Otherwise it refuses the restore or, with a waiver, marks the foreign key as not valid.
+   */
   private void checkParents(Reference reference) throws IOException, FormatException {
     Set<Key> orphans = findOrphans(reference, /* countsUnsaved= */ reference.key().isValid());
     if (orphans.isEmpty()) {
@@ -380,6 +420,11 @@ final class ErasurePlan {
             + ", so it is not valid; delete or change these rows, then run ALTER TABLE with VALIDATE CONSTRAINT");
   }
 
+  /**
+   * The restored children whose parents are erased. There are none to find if the child is restored
+   * only as a copy, which has no foreign keys, if the parent is not restored, or if the parent has
+   * lost no rows.
+   */
   private Set<Key> findOrphans(Reference reference, boolean countsUnsaved)
       throws IOException, FormatException {
     Table parent = reference.parent();

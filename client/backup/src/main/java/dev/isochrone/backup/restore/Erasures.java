@@ -37,8 +37,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The erasures that backups and a cluster know, whatever the moment of a restore. It takes about
- * 200 bytes for each. Not thread-safe.
+ * All erasures that a restore must respect, whatever its moment. They come from the table {@code
+ * backups.erasures}, both in the backups and in the cluster. It takes about 200 bytes for each
+ * erasure. Not thread-safe.
+ *
+ * <p>A record names its table by an {@code ErasureScope}. Records of release 0.3.0 have only the
+ * table's name, and go to {@link NamedErasures}.
  */
 final class Erasures {
   private final ClusterId source;
@@ -88,6 +92,8 @@ final class Erasures {
   private void add(ClusterId cluster, Key digest, Document row) throws IOException {
     try {
       var time = new HlcTimestamp(row.getLong(ErasureScope.TIME));
+      // Only the records in the form of 0.3.0 have the field "table". Those that are marked as
+      // duplicates exist only for that release.
       if (!row.fields().containsKey("table")) {
         Optional<String> homes =
             Optional.of(ErasureScope.HOMES)
@@ -110,8 +116,11 @@ final class Erasures {
   }
 
   /**
-   * The erasures that apply to a saved table as of a moment. An erasure in a related table counts
-   * only if it is after the moment, because a table that outlived such an erasure kept its rows.
+   * The erasures that apply to a saved table as of a moment.
+   *
+   * <p>An erasure in this very table always counts. An erasure in a related table, such as a
+   * restored copy of it, counts only if it is after the moment, because a table that outlived such
+   * an erasure kept its rows.
    */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));
@@ -121,7 +130,10 @@ final class Erasures {
     return all;
   }
 
-  /** Whether rows were erased in a relative of this restored table after its creation. */
+  /**
+   * Whether an erasure in a related table has spared this restored table, because it existed
+   * already at that time.
+   */
   boolean hasSpared(TableSpec restored) {
     Ancestry ancestry = restored.attributes().ancestry();
     return byScope.keySet().stream()

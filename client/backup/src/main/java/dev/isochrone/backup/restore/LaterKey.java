@@ -23,9 +23,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the key that a rewrite has given to the rows of a table, as far as an erasure names it.
+ * Computes, for a saved row, the key that a later rewrite of its table has given it. An erasure
+ * after the rewrite names the row by that key. For example, if the primary key changed from {@code
+ * id} to {@code email}, this takes the value of {@code email} from the saved row.
  *
  * @param table with its last definition before the rewrite
+ * @param fields the leading columns of the later key, which the erasure names
  */
 record LaterKey(Table table, List<ErasureScope.Field> fields) {
 

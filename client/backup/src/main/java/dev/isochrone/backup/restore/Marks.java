@@ -24,7 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The marks of restores in a cluster. Not thread-safe. */
+/**
+ * The <b>marks</b> of restores in a cluster. A mark is a row that says which saved table is being
+ * restored under a name, to which moment, and how many of its files are written. An interrupted
+ * restore continues from its marks. Not thread-safe.
+ */
 final class Marks {
   /** An eventual scan could reach a replica that is far behind, and miss rows of any age. */
   private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(5));
@@ -32,7 +36,7 @@ final class Marks {
   private final IsochroneClient client;
   private final Map<Key, RestoreMark> all = new HashMap<>();
 
-  /** Reads those whose tables exist. */
+  /** Reads the marks from the cluster, and keeps those whose tables exist. */
   Marks(IsochroneClient client, Directory directory) throws RefusedException {
     this.client = client;
     for (RestoreMark mark :
@@ -71,7 +75,13 @@ final class Marks {
     return all.values().stream().anyMatch(mark -> !mark.isDone() && mark.isOf(present));
   }
 
-  /** Refuses a table that exists, unless this restore or that of another domain has created it. */
+  /**
+   * Refuses a table that exists, unless a restore of the same saved table to the same moment has
+   * created it. That restore may have been for another domain.
+   *
+   * <p>A mark with the table id 0 was saved just before its table was to be created, so it accounts
+   * only for an empty table.
+   */
   void requireOwn(TableSpec present, RestoreMark wanted) throws BackupException, RefusedException {
     Optional<RestoreMark> found =
         all.values().stream()

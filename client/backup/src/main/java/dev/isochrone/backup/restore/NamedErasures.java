@@ -26,15 +26,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The erasures in the form of 0.3.0, which has only the name of their table. The catalogs around
- * their times tell which table had that name. Not thread-safe.
+ * The erasures that release 0.3.0 has recorded. Such a record has only the name of its table, and
+ * names are reused. So this class looks into the catalogs from just before and after each erasure,
+ * to tell which table had the name then. Not thread-safe.
  */
 final class NamedErasures {
 
   /**
    * Erasures under one name, between the same two catalogs.
    *
-   * @param around the catalogs that may have been in force; none in another cluster
+   * @param components the number of key columns in the erased prefixes
+   * @param around the catalogs that may have been in force; none for erasures in another cluster
+   * than that of the backup
    * @param isRecent whether the cluster's present directory may have been in force
    */
   private record Group(
@@ -68,7 +71,8 @@ final class NamedErasures {
             catalog, backup.archive().readCatalog(manifest, catalog.since()).directory());
       }
     }
-    // Before the first catalog the name is unknown, and no restorable moment has the erased rows.
+    // An erasure before the first catalog is ignored. Its table is unknown, and no restorable
+    // moment has the erased rows.
     if (components > 0 && (!isOfSource || time.isAfter(manifest.catalogs().get(0).since()))) {
       boolean isRecent =
           erasedIn.equals(cluster.cluster().id())
@@ -96,7 +100,10 @@ final class NamedErasures {
     return List.copyOf(byNameAndKey.values());
   }
 
-  /** The forms of a saved table in which a group may have erased rows. */
+  /**
+   * The definitions that a saved table had when a group's erasures may have happened in it. They
+   * give the key columns of the erased prefixes. Empty if the group concerns other tables.
+   */
   private List<TableSpec> formsOf(TableSpec saved, Group group, Consumer<String> notes) {
     List<Directory> around =
         new ArrayList<>(

@@ -26,15 +26,22 @@ import java.util.stream.Collectors;
  * The rows that a restore takes from an earlier moment than the others, because their home was away
  * and the backup lacks their later changes. Immutable.
  *
- * @param moment the last one with whole transactions; that of the restore if no rows are older
- * @param directory the first saved one after that moment
- * @param globalTables those with an away home, by their ids. All their replicas are older, so that
- *     they agree
+ * <p>For example, eu-west is away from 10:00 on, and the restore is to 10:30 with {@code
+ * --without-latest eu-west}. Then {@code moment} is 10:00, and the restore hides all later versions
+ * of the rows whose home is eu-west.
+ *
+ * @param moment the last moment that the backup has for all homes; that of the restore if no rows
+ * are older
+ * @param away empty if no rows are older
+ * @param directory the first directory that was saved after {@code moment}; it tells the rows'
+ * homes
+ * @param globalTables the ids of the global tables with an away home. Such a table stores each row
+ * under every home, and all of these are older, so that they agree
  */
 record OlderRows(
     HlcTimestamp moment, Set<Region> away, Directory directory, Set<Integer> globalTables) {
   /**
-   * Refuses tables whose older rows would not fit the others.
+   * Finds the older rows of a restore. Refuses tables whose older rows would not fit the others.
    *
    * @param backups as they were read
    * @param selection from these backups {@linkplain Backup#without without} the regions
@@ -96,6 +103,10 @@ record OlderRows(
             new BackupException("the backup has no earlier moment with the rows of all homes"));
   }
 
+  /**
+   * Refuses a table with older rows if its chain begins after {@code moment}, or if it does not
+   * have one definition from then to the restore's moment, {@code later}.
+   */
   private void check(Selection.Part part, HlcTimestamp later) throws BackupException {
     TableSpec table = part.table().spec();
     if (part.table().hasRows()
@@ -131,12 +142,18 @@ record OlderRows(
         && TableHomes.of(directory, asPlacedThen(table)).stream().anyMatch(this::wasAway);
   }
 
-  /** The removal of a region takes it out of the home rules. */
+  /**
+   * The table as the saved directory has it. Its last definition may lack an away region, because
+   * the removal of a region takes it out of the home rules.
+   */
   private TableSpec asPlacedThen(TableSpec table) {
     return directory.table(table.id()).orElse(table);
   }
 
-  /** The directory may be from after the failover. */
+  /**
+   * Whether a row's home is an away region. The directory may be from after the failover, so a home
+   * also counts if it has inherited the row from such a region.
+   */
   private boolean wasAway(Home home) {
     return away.contains(home.region())
         || directory.overrides().versions().cuts().stream()

@@ -17,8 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rows of one part that refer to erased rows by one foreign key. That includes rows which were
- * deleted before the moment, because a restore writes their versions, too. Not thread-safe.
+ * Finds the <b>orphans</b> of one foreign key: the saved child rows that refer to erased parents.
+ * That includes children which were deleted before the restore's moment, because a restore writes
+ * their versions, too. Not thread-safe.
+ *
+ * <p>{@link #readParents} collects the referenced values of the erased parents, and then {@code
+ * readChildren} finds the rows with these values.
  */
 final class Orphans {
   private static final long USUAL_PARENTS = 1_000_000;
@@ -29,10 +33,10 @@ final class Orphans {
   private final Selection.Part children;
   private final HlcTimestamp moment;
 
-  /** The referenced values that erased rows were the last to have. */
+  /** The referenced values whose last parent is erased. Another parent may take a value over. */
   private final Set<List<Object>> gone = new HashSet<>();
 
-  /** Whether each orphan exists at the moment. */
+  /** The keys of the orphans, each with whether the row exists at the moment. */
   private final Map<Key, Boolean> found = new HashMap<>();
 
   Orphans(PartReader reader, Reference reference, Selection.Part children, HlcTimestamp moment) {
@@ -44,9 +48,11 @@ final class Orphans {
   }
 
   /**
-   * Counts the parents as erased that the backup lacks: an erasure can remove a row from the
-   * history before the backup has read it. Call it before {@link #readParents}, which compares
-   * exactly.
+   * Counts the parents that the backup lacks as erased, because an erasure can remove a row from
+   * the history before the backup has read it.
+   *
+   * <p>Call it before {@link #readParents}. This method compares values by their texts, so it can
+   * miss a saved parent. That method compares them exactly, and takes such a value back.
    */
   void findUnsavedParents(List<Selection.Part> parents) throws IOException, FormatException {
     SeenValues saved = new SeenValues(USUAL_PARENTS);

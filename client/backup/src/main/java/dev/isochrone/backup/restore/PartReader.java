@@ -26,7 +26,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the files of chains as of a moment, without what is erased. Not thread-safe. */
+/**
+ * Reads the saved rows of a table from the files of its chain, as of the restore's moment. It
+ * decrypts the rows of subjects. Not thread-safe.
+ *
+ * <p>{@code read} gives the rows to write, without what is erased. The {@code forEach} methods show
+ * each version, also erased ones, for the searches of {@link ErasurePlan}.
+ */
 final class PartReader {
   /**
    * The last versions that one file has of its rows.
@@ -38,8 +44,8 @@ final class PartReader {
   record Batch(Map<Key, List<Document>> rows, int erased, boolean isLast) {}
 
   /**
-   * A version of a row with a home, without its large values. A deletion has no document, and that
-   * of an erased subject has no fields.
+   * A version of a row in a table with homes. Its large values are replaced by nulls. A deletion
+   * has no document, and the document of an erased subject has no fields.
    */
   record Version(
       Key key, HlcTimestamp time, Optional<Document> document, boolean isOfErasedSubject) {}
@@ -60,6 +66,7 @@ final class PartReader {
       throws IOException, FormatException {
     SavedRows saved = part.backup().archive().readRows(file);
     TableSpec table = part.table().spec();
+    // A scan of the present stands for the moment as a whole, whatever the times of its rows.
     HlcTimestamp last = part.chain().isScanOf(table) ? HlcTimestamp.MAX : moment;
     Map<Key, List<Document>> rows = new LinkedHashMap<>();
     int erased = 0;
@@ -142,7 +149,10 @@ final class PartReader {
     }
   }
 
-  /** Like {@link #forEach}, up to the table's last version. Those after the moment can repeat. */
+  /**
+   * Like {@link #forEach}, but goes on past the moment and through the table's later chains. Chains
+   * overlap, so versions after the moment can be shown twice.
+   */
   void forEachEver(Selection.Part part, Consumer<Version> action)
       throws IOException, FormatException {
     forEach(part, part.chain(), Range.closed(HlcTimestamp.MIN, HlcTimestamp.MAX), action);

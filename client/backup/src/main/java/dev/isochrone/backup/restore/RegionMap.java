@@ -40,8 +40,11 @@ public record RegionMap(Map<Region, Region> successors) {
   }
 
   /**
-   * The rule in the new regions. Keys never change, so a rule by region column becomes one by value
-   * if its keys can name regions that were replaced.
+   * Translates a home rule to the new regions.
+   *
+   * <p>A rule by region column reads the home's name from the key, and a restore never changes
+   * keys. So if keys can name replaced regions, the rule becomes one by value, which maps the old
+   * names to their successors.
    *
    * @param allowed the regions that may be homes of the table
    */

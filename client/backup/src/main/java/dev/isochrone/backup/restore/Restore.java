@@ -54,9 +54,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Restores tables to one moment. It reads and checks every file before it writes anything. A mark
- * in the cluster follows each written file, so the same order continues an interrupted restore.
- * Used once, by one thread.
+ * Restores tables from backups to one moment. Used once, by one thread.
+ *
+ * <p>The constructor chooses the moment and the <b>parts</b>, each of which is the rows of one
+ * table in one backup. A cluster has one backup for each residency domain. {@code run} then takes
+ * these steps:
+ *
+ * <ol>
+ * <li>It reads and checks every file before it writes anything.
+ * <li>It creates the domains, users and grants, and the tables without their SQL definitions.
+ * <li>It writes the rows and index entries as plain writes.
+ * <li>It sets the SQL definitions and TTLs.
+ * </ol>
+ *
+ * <p>After each written file, it saves its progress in the cluster as a <b>mark</b>. So running the
+ * same {@link RestoreOrder} again continues an interrupted restore.
  */
 public final class Restore {
   /** Hears of progress. */
@@ -79,8 +91,8 @@ public final class Restore {
   /**
    * The outcome of a restore.
    *
-   * @param wholeMoment earlier than {@code moment} if some homes are as of then. Indexes need a
-   *     repair in that case, and foreign keys a check
+   * @param wholeMoment earlier than {@code moment} if the rows of homes that were away are as of
+   * this time. Indexes need a repair in that case, and foreign keys a check
    * @param notes what differs from the cluster of the backup
    */
   public record Result(
@@ -175,6 +187,11 @@ public final class Restore {
     }
   }
 
+  /**
+   * Makes all checks that can refuse the restore, and changes nothing in the cluster.
+   *
+   * @param then the saved catalog of the restore's moment
+   */
   private List<Job> check(Catalog then) throws IOException, RefusedException, FormatException {
     if (then.access().isEnabled()
         && !cluster.access().isEnabled()
@@ -212,13 +229,17 @@ public final class Restore {
     return jobs;
   }
 
+  /** Returns the parts with names and SQL definitions that fit the tables in the directory. */
   private List<Selection.Part> fit(Schema saved, Directory directory, Consumer<String> onNote)
       throws BackupException {
     return new Targets(saved, selection.wanted(), directory, marks.all())
         .fit(selection.parts(), onNote);
   }
 
-  /** Controllers store definitions unread, so they can't refuse those that are too new. */
+  /**
+   * Refuses SQL definitions that need a higher format level than the cluster has. Controllers store
+   * definitions unread, so they can't refuse them.
+   */
   private void checkFormatLevel() throws BackupException {
     int needed =
         selection.parts().stream()
@@ -244,7 +265,11 @@ public final class Restore {
     }
   }
 
-  /** An index, sequence or type that is not named gives way to a live namesake. */
+  /**
+   * Refuses a part whose name is taken by a table that this restore has not created. An index,
+   * sequence or type gets another name instead, unless the order names it, or the table in its way
+   * is from an unfinished restore.
+   */
   private void checkName(Selection.Part part) throws IOException, RefusedException {
     Optional<TableSpec> present = cluster.directory().table(part.name());
     boolean needsName =
@@ -259,7 +284,10 @@ public final class Restore {
     }
   }
 
-  /** Policies arrive with the definitions, after the rows. */
+  /**
+   * Refuses a table with row security if a caller who is no administrator could read it during the
+   * restore. Its policies arrive with the definitions, after the rows.
+   */
   private void checkUnexposed(Selection.Part part, AccessPolicy access) throws BackupException {
     TableSpec saved = part.table().spec();
     if (!access.isEnabled()
@@ -296,7 +324,10 @@ public final class Restore {
     return destination;
   }
 
-  /** The rows that are written already would not agree with the indexes that are still to come. */
+  /**
+   * Refuses to continue an unfinished table if rows were erased in its original meanwhile. The rows
+   * that are written already would not agree with the indexes that are still to come.
+   */
   private void checkNoNewErasure(Selection.Part part) throws BackupException {
     if (!part.isCopy()
         && marks.find(part.mark(moment())).filter(mark -> !mark.isDone()).isPresent()
@@ -307,6 +338,7 @@ public final class Restore {
     }
   }
 
+  /** Reads the part's files up to the moment, and checks the home that each row would get. */
   private Job checkFiles(Selection.Part part, Destination destination)
       throws IOException, FormatException {
     Optional<DomainName> domain = part.domain().filter(any -> !order.waives(Waiver.DOMAIN));
@@ -330,7 +362,10 @@ public final class Restore {
     return new Job(part, destination, files, erased);
   }
 
-  /** Users and grants come before the first table, so a restore that continues has them. */
+  /**
+   * Restores users and grants, if everything is restored into another cluster that is still empty.
+   * They come before the first table, so a restore that finds a mark has them already.
+   */
   private void restoreAccess(List<Job> jobs, Catalog then) throws RefusedException, IOException {
     if (!order.isWhole()
         || jobs.stream().anyMatch(job -> marks.find(job.part.mark(moment())).isPresent())) {
@@ -415,8 +450,9 @@ public final class Restore {
   }
 
   /**
-   * A failover may have lost rows that were acknowledged. Returns whether any table must begin
-   * again.
+   * Resets the marks of the unfinished tables whose homes have moved since their writing began,
+   * because a failover may have lost rows that were acknowledged. Returns whether any table must
+   * begin again.
    */
   private boolean rewindFailedOver(List<Job> jobs) throws RefusedException, InterruptedException {
     HomeOverrides homes = client.backups().catalog().directory().overrides();
@@ -435,8 +471,11 @@ public final class Restore {
   }
 
   /**
-   * Restores definitions and TTLs. A copy under another name shows the past, so it gets no TTL. The
-   * named tables end last, so the same order finds all that is unfinished.
+   * Restores definitions and TTLs, and marks the tables as done. A copy under another name shows
+   * the past, so it gets no TTL.
+   *
+   * <p>The jobs end in reverse order, so the tables that the order names end after those that they
+   * need. If this step is interrupted, the same order thus still finds an unfinished mark.
    */
   private List<Restored> finish(List<Job> jobs)
       throws RefusedException, InterruptedException, BackupException {
@@ -470,8 +509,9 @@ public final class Restore {
   }
 
   /**
-   * Fits the definitions again, because SQL may have changed the cluster meanwhile. Indexes and
-   * types come first, because their table takes no writes without them.
+   * Sets the SQL definitions, and waits until the nodes know them. It fits them to the cluster
+   * again, because SQL may have changed the cluster meanwhile. Indexes and types come first,
+   * because their table takes no writes without them.
    */
   private void define(List<Job> jobs)
       throws RefusedException, InterruptedException, BackupException {
@@ -496,7 +536,10 @@ public final class Restore {
     }
   }
 
-  /** A smaller cluster may have no heir for a table, which would then refuse every commit. */
+  /**
+   * The part's attributes, without the survival of a region's loss if the table has no heir. That
+   * can happen in a smaller cluster, and the table would then refuse every commit.
+   */
   private TableAttributes keepable(Selection.Part part, Directory directory) {
     Optional<Refusal> noHeir =
         directory
@@ -512,7 +555,11 @@ public final class Restore {
     return part.attributes().withSurvival(false);
   }
 
-  /** A parent that was not restored may have moved since the moment. */
+  /**
+   * Moves restored child rows to the homes of their parents, where the foreign key that gives them
+   * their homes is not valid any more. A parent that was not restored may have moved since the
+   * moment.
+   */
   private void gatherRows(List<Job> jobs, Schema live) {
     Schema saved = selection.schema();
     List<TableName> untied =
@@ -544,7 +591,10 @@ public final class Restore {
         .isPresent();
   }
 
-  /** Calls find a table by its name. */
+  /**
+   * Refuses to go on if the job's name no longer belongs to the table that the restore has created.
+   * Calls find a table by its name, so they would reach another table.
+   */
   private void requireCreated(Job job, Directory directory) throws BackupException {
     if (directory.table(job.part.name()).filter(markOf(job)::isOf).isEmpty()) {
       throw new BackupException(
@@ -553,7 +603,9 @@ public final class Restore {
     }
   }
 
-  /** A node enforces only the constraints that it knows. */
+  /**
+   * Waits until the nodes have the definitions, because a node enforces only those that it knows.
+   */
   private void awaitDefinitions(List<TableName> tables) throws InterruptedException {
     Predicate<Directory> hasAll =
         directory -> tables.stream().allMatch(table -> isDefined(directory, table));

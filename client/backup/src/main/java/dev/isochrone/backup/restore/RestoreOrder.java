@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What to restore.
+ * What an operator asks a restore to do.
  *
  * @param moment empty for the newest one, or for that of an unfinished restore
  * @param tables their new names by their old ones; empty for all tables

@@ -27,7 +27,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The tables in the backups as of one moment. It selects the tables for a restore order. Pure. */
+/**
+ * The tables in the backups as of one moment. It resolves the names of a {@link RestoreOrder} to
+ * these tables, adds the objects that they need, and finds the chain with the rows of each. Pure.
+ *
+ * <p>A table that the order restores under another name, with {@code --as}, is a <b>copy</b>. A
+ * <b>hole</b> is a span of moments for which the backup lacks a table's rows or definition.
+ */
 final class SavedMoment {
   private final List<Backup> backups;
   private final RestoreOrder order;
@@ -39,7 +45,9 @@ final class SavedMoment {
   /** The tables dropped just before the moment, by the statement that dropped a named table. */
   private final Set<Integer> justDropped = new HashSet<>();
 
+  /** The ordered tables that keep their names. */
   private final List<TableSpec> wanted = new ArrayList<>();
+  /** The new names of the copies, by the ids of their saved tables. */
   private final SortedMap<Integer, TableName> copies = new TreeMap<>();
 
   /** A table that the order needs has a hole at the moment. */
@@ -63,6 +71,7 @@ final class SavedMoment {
     this.order = order;
     this.moment = moment;
     for (Backup backup : backups) {
+      // If several backups know a table, prefers the definition from a backup that has saved it.
       backup
           .timeline()
           .tablesAt(moment)
@@ -104,7 +113,10 @@ final class SavedMoment {
     throw new AssertionError(name + " has a meaning at each moment that a selection tries");
   }
 
-  /** The last writes of a table can be later than its drop. */
+  /**
+   * Adds the tables that were dropped at this time, which is before the moment. Nodes take writes
+   * until they hear of a drop, so a table can be restored to a moment shortly after it.
+   */
   private void addDroppedAt(Timeline timeline, HlcTimestamp drop) {
     for (Timeline.Period period : timeline.periods().toList()) {
       if (period.moments().upperEndpoint().equals(drop)
@@ -114,7 +126,10 @@ final class SavedMoment {
     }
   }
 
-  /** Chooses the parts of the order's tables, and of what they need and the cluster lacks. */
+  /**
+   * Chooses the parts of the order's tables, and of the objects that these tables need and the
+   * cluster lacks.
+   */
   Selection select(Directory cluster, List<RestoreMark> marks)
       throws BackupException, HoleException {
     Schema schema = Targets.schemaOf(tables.values());
@@ -170,8 +185,15 @@ final class SavedMoment {
     return parts;
   }
 
+  /**
+   * Finds the chain with a table's rows as of the moment.
+   *
+   * @param then the table's definition at the moment
+   * @param name the name of the restored table
+   */
   private Selection.Part partOf(Backup backup, SavedTable saved, TableSpec then, TableName name)
       throws HoleException {
+    // A table that was just dropped is restored as of its own last moment.
     HlcTimestamp last = moment.min(new HlcTimestamp(saved.until().packed() - 1));
     Optional<Chain> chain =
         saved.hasRows()
@@ -189,7 +211,8 @@ final class SavedMoment {
               ? Range.closedOpen(last.next().min(moment), moment.next())
               : hole.span(Range.closedOpen(moment, moment.next())));
     }
-    // The placement is the last one, whose regions are the most likely to exist.
+    // Takes the name, columns and attributes of the moment, but the last saved placement, whose
+    // regions are the most likely to exist.
     TableSpec spec = saved.spec().redefined(then.name(), then.columns(), then.attributes());
     return new Selection.Part(
         backup,

@@ -29,16 +29,19 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The subjects of a backup, and their creation in another cluster. A subject names its rows by
- * digests that depend on the table's id, so the values behind them are collected from the rows. Not
- * thread-safe.
+ * The subjects of a backup. It tells which subject a saved row belongs to and whether that subject
+ * is erased, and it creates the subjects in another cluster. Not thread-safe.
+ *
+ * <p>A subject names its rows by <b>scopes</b>: a whole table, or a digest of the table's id and a
+ * key prefix. A restored table has a new id, so the digests must be computed again. The prefixes
+ * are not saved, so {@code find} collects them from the rows.
  */
 final class SavedSubjects {
   private final Subjects saved;
   private final Subjects present;
   private final Set<String> erased;
 
-  /** The first components of the keys that each subject has rows with. */
+  /** The key prefixes of the rows that were found so far, by the name of their subject. */
   private final Map<String, Set<Key>> values = new HashMap<>();
 
   private final Map<Integer, List<String>> homes = new HashMap<>();
@@ -55,7 +58,10 @@ final class SavedSubjects {
     this.erased = erased;
   }
 
-  /** Returns the subject of a row, and remembers the row's value. */
+  /**
+   * Returns the subject of a row, and remembers the prefixes by which a scope can name the row: its
+   * first key value and, in a table with a locality, the value after each of the homes.
+   */
   Optional<Subject> find(TableSpec table, Key key, SavedRows.Row row) throws FormatException {
     Optional<Subject> subject = SubjectCipher.subjectOf(saved, table, row);
     if (subject.isPresent()
@@ -85,7 +91,7 @@ final class SavedSubjects {
         .anyMatch(scope -> scope.table() == table.firstId());
   }
 
-  /** Whether any of these subjects, or of a cluster's, has rows in the table. */
+  /** Whether any saved subject, or any of the others, has rows in the table. */
   boolean concern(TableSpec table, Subjects others) {
     return Stream.concat(saved.all().stream(), others.all().stream())
         .flatMap(subject -> subject.scopes().stream())
@@ -122,6 +128,7 @@ final class SavedSubjects {
     }
   }
 
+  /** The scope for the table's new id; empty if no saved row has the prefix behind its digest. */
   private Optional<SubjectScope> translate(Subject subject, SubjectScope scope, int newId) {
     return scope.selector().isEmpty()
         ? Optional.of(SubjectScope.all(newId))
@@ -141,7 +148,8 @@ final class SavedSubjects {
           "subject %s exists with other rows, and can't be extended; restore all its tables and domains in one command, into a cluster without it"
               .formatted(subject.name()));
     }
-    // A node that does not know the subject would store its rows without its key.
+    // Waits until all nodes know the subject. A node that does not would store the subject's rows
+    // without its key.
     SortedMap<NodeId, Outcome<List<SubjectAdmin.Status>>> answers =
         admin.await(subject.name(), any -> true);
     for (Map.Entry<NodeId, Outcome<List<SubjectAdmin.Status>>> answer : answers.entrySet()) {

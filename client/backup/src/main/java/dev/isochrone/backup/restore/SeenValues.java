@@ -5,7 +5,10 @@ import com.google.common.hash.Funnels;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Remembers texts in 8 to 16 bytes each, however long they are. Not thread-safe. */
+/**
+ * A set of texts that takes 8 to 16 bytes for each, however long they are. It consists of Bloom
+ * filters, and adds one whenever the last is full. Not thread-safe.
+ */
 final class SeenValues {
   private static final double ERROR_RATE = 1e-12;
 

@@ -28,10 +28,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The moment of a restore, and the chains that have its tables.
+ * What a restore will bring back: its moment, and for each table the chain that has its rows then.
  *
  * @param schema all tables of the moment, restored or not
- * @param parts each before those that came only because it needs them
+ * @param parts the ordered tables first, then those that come only because these need them
  */
 record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
   /**
@@ -81,7 +81,11 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
   }
 
   /**
-   * Chooses the parts.
+   * Chooses the moment and the parts. The moment is that of the order, or else that of an
+   * unfinished restore, or else the newest restorable one.
+   *
+   * <p>A table that the ordered tables need may have a hole at that newest moment. The method then
+   * tries the newest moment before the hole.
    *
    * @param marks of earlier restores in the cluster; an unfinished one gives its moment
    */
@@ -116,7 +120,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     }
   }
 
-  /** The option with which the order's tables can be restored to any of these further moments. */
+  /**
+   * Finds the option {@code --without-latest} with which the order's tables could be restored to
+   * any of the wanted moments.
+   */
   static Optional<String> findOption(
       List<Backup> backups, RestoreOrder order, Range<HlcTimestamp> wanted) throws BackupException {
     for (Set<Region> away :
@@ -133,7 +140,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     return wanted.moment();
   }
 
-  /** The part with the latest definition of a table that several domains share. */
+  /**
+   * Of the parts that share this part's table, one for each domain, returns the part from the
+   * backup with the newest catalog.
+   */
   static Part definitionOf(Part part, List<Part> parts) {
     return parts.stream()
         .filter(other -> other.name.equals(part.name))
@@ -141,7 +151,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
         .orElseThrow();
   }
 
-  /** Names the tables with rows, or the domains of restored ones, that no part has. */
+  /**
+   * Returns a note for each table, or domain of a table, whose rows are not restored. Unless
+   * everything is to be restored, only tables that have some part count.
+   */
   List<String> missing() {
     List<String> notes = new ArrayList<>();
     for (TableSpec table : schema.stored().all()) {
@@ -175,7 +188,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     }
   }
 
-  /** A table that is asked for by name must have existed. */
+  /**
+   * The moments to which all backups can restore the order's tables. A table that is asked for by
+   * name must have existed at the moment.
+   */
   private static RangeSet<HlcTimestamp> moments(List<Backup> backups, RestoreOrder order)
       throws BackupException {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create(List.of(Range.<HlcTimestamp>all()));
@@ -202,6 +218,7 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     return moments;
   }
 
+  /** The moment of an unfinished restore that this order would continue, if there is one. */
   private static Optional<HlcTimestamp> unfinished(
       List<Backup> backups, RestoreOrder order, List<RestoreMark> marks) {
     return marks.stream()

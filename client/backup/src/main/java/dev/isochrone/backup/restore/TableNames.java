@@ -14,8 +14,11 @@ import java.util.List;
 
 /**
  * Finds the table that a name means at each moment of a backup. That is the table that had the name
- * then. Otherwise it is the table that {@code backup list} shows under the name, unless several
- * such tables existed at that moment.
+ * then.
+ *
+ * <p>If no table had it, the name means the table whose last name it is, as {@code backup list}
+ * shows it. So after {@code a} was renamed to {@code b}, the name {@code b} also finds that table
+ * before the rename. If several such tables existed at a moment, the name means none of them.
  */
 final class TableNames {
   private TableNames() {}

@@ -28,7 +28,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Writes restored rows. Writing them again gives the same table. */
+/**
+ * Writes restored rows. Writing them again gives the same table.
+ *
+ * <p>Most tables get plain puts and deletions, in blocks. In a multi-master table that keeps
+ * concurrent versions, a plain put would not replace what is there. So each row is read first, and
+ * then replaced with its saved siblings, or patched until its counters have the saved values.
+ */
 record TableWriter(Table table, TableSpec spec) {
   private static final int IN_FLIGHT_MAX = 1_024;
   private static final BigDecimal STEP_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -67,7 +73,8 @@ record TableWriter(Table table, TableSpec spec) {
             return putSiblings(typed, documents, read);
           }
           Document document = documents.get(0);
-          // Only a deletion removes a counter.
+          // Only a deletion removes a counter. So a row that has fields which the saved document
+          // lacks is deleted first.
           return document
                   .fields()
                   .keySet()
@@ -88,7 +95,10 @@ record TableWriter(Table table, TableSpec spec) {
         .thenCompose(read -> merge(key, document, read));
   }
 
-  /** Puts with the same context replace what was read, but not each other. */
+  /**
+   * Writes each saved sibling with the context of the same read. Such puts replace the versions
+   * that were read, but not each other.
+   */
   private CompletableFuture<Void> putSiblings(
       KeyForm key, List<Document> documents, ReadAnswer read) {
     CompletableFuture<?> done = completedFuture(null);
@@ -99,7 +109,10 @@ record TableWriter(Table table, TableSpec spec) {
     return done.thenRun(() -> {});
   }
 
-  /** A counter can't be set, so it gets the difference to what it has. */
+  /**
+   * Puts the ordinary fields, and brings each counter to its saved value. A counter can't be set,
+   * so the difference is added to it. A difference beyond the range of a long takes several steps.
+   */
   private CompletableFuture<Void> merge(KeyForm key, Document document, ReadAnswer read) {
     SortedMap<String, Value> others = new TreeMap<>(document.fields());
     Patch counts = Patch.EMPTY;

@@ -32,8 +32,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Relates the tables of a restore's moment to the cluster: which ones must come, which ones the
- * restore has created already, and which names and definitions they get. Pure.
+ * Compares the <b>saved</b> tables of a restore's moment with the <b>live</b> tables of the
+ * cluster. It tells which objects must be restored, and which names and definitions they get. Pure.
+ *
+ * <p>For example, restoring {@code orders} also brings its indexes, and the type of a column if the
+ * cluster lacks it. An index whose name is taken gets another name. Tables that an interrupted run
+ * of the same restore has created don't count as live. A <b>copy</b> is a table that is restored
+ * under another name.
  */
 final class Targets {
   private final Schema saved;
@@ -43,7 +48,7 @@ final class Targets {
   /** The tables that restores to this moment have created, by the ids of the saved ones. */
   private final Map<Integer, TableSpec> begun = new HashMap<>();
 
-  /** Without the tables of this restore. */
+  /** The cluster's present schema, without the tables in {@code begun}. */
   private final Schema live;
 
   /**
@@ -71,7 +76,9 @@ final class Targets {
     for (RestoreMark mark : marks) {
       TableSpec table = bySource.get(mark.source());
       Optional<TableSpec> created = cluster.table(TableName.parse(mark.table())).filter(mark::isOf);
-      // What an earlier order has finished is live, and its rows may have changed since.
+      // A table counts as begun if a restore to the same moment has created it, and it is
+      // unfinished or wanted again. What an earlier order has finished is live, and its rows may
+      // have changed since.
       if (table != null
           && mark.moment() == wanted.moment.packed()
           && created.filter(present -> isFormOf(table, present)).isPresent()
@@ -83,7 +90,11 @@ final class Targets {
     this.live = schemaOf(others.values());
   }
 
-  /** False for a copy, and for the index of a table that was restored and then renamed. */
+  /**
+   * Whether a table that a restore has created takes the place of the saved one. That is false for
+   * a copy, and for the index of a table that was restored and then renamed. An index may have got
+   * another name, so its owner is compared; it has no owner until it gets its definition.
+   */
   private static boolean isFormOf(TableSpec table, TableSpec created) {
     Links links = table.attributes().links();
     boolean isUnlinked = created.attributes().links().equals(Links.NONE);
@@ -168,7 +179,11 @@ final class Targets {
     return result;
   }
 
-  /** SQL treats a table as a copy if it has the definition of another table. */
+  /**
+   * Makes up a table for each copy, with the original's definition under an unused id and name. SQL
+   * treats a table as a copy if it has the definition of another table, so the originals stay in
+   * the schema.
+   */
   private Map<Integer, TableSpec> copiesBesideSaved() {
     int lastId = saved.stored().all().stream().mapToInt(TableSpec::id).max().orElse(0);
     return copied()
@@ -183,7 +198,11 @@ final class Targets {
                         LoadState.NONE)));
   }
 
-  /** A restore of everything keeps the references to other domains, which later runs bring. */
+  /**
+   * The saved objects that count as coming back: those of the parts, except copies. A restore of
+   * everything also counts the other objects that the cluster lacks. So it keeps the references to
+   * tables of other domains, which later runs bring.
+   */
   private Stream<TableSpec> arriving(List<Selection.Part> parts) {
     Arrivals arrivals = arrivalsFrom(saved);
     Set<Integer> ids =
@@ -215,7 +234,8 @@ final class Targets {
   }
 
   private Arrivals arrivalsFrom(Schema schema) {
-    // In another cluster, an administrator has created the roles for this restore.
+    // In the same cluster, roles that were created after the moment get no saved rights. In another
+    // cluster an administrator has created the roles for this restore, so they match by name.
     return new Arrivals(
         schema, live, wanted.moment.packed(), isSameCluster ? wanted.moment : HlcTimestamp.MAX);
   }

@@ -22,9 +22,12 @@ final class AwayRegions {
   private AwayRegions() {}
 
   /**
-   * A region is away if it has a broken link with each other region that has answered. If it has
-   * answered too, these must be at least two, because one broken link does not say who is away. Nor
-   * do the links if all of them are broken.
+   * Finds the away regions. A region is away if its link with each other region that has answered
+   * is broken, in either direction.
+   *
+   * <p>If the region has answered too, there must be at least two such others, because one broken
+   * link does not say which end is away. For the same reason, if all regions that have answered
+   * would be away, none of them is.
    *
    * @param broken for each region that has answered, the peers that its changes don't reach
    */
@@ -60,7 +63,10 @@ final class AwayRegions {
     return broken;
   }
 
-  /** A new leader knows no lag until the peer answers. */
+  /**
+   * Whether a link lags too much. A new leader knows no lag until the peer answers, so then the
+   * link's state decides.
+   */
   private static boolean isBroken(ReplicaStatus.Link link) {
     return link.behind()
         .lag()

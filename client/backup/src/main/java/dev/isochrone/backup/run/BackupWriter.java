@@ -41,9 +41,20 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Continues a backup round by round. A round reads rows, then the catalog, and writes files and a
- * manifest. After any exception, call {@link #reopen}, which continues from the last manifest. Not
- * thread-safe.
+ * Takes a continuous backup, round by round. After any exception, call {@link #reopen}, which
+ * continues from the last manifest. Not thread-safe.
+ *
+ * <p>A table's rows are saved in <b>chains</b>: a scan as of one moment, called the base, followed
+ * by the table's feed. Each round takes these steps:
+ *
+ * <ol>
+ * <li>It finds the regions that are away. A chain that waits for such a home gets a <b>branch</b>,
+ * which follows only the other homes.
+ * <li>It reads rows for all open chains and branches, in turns ({@link Round}).
+ * <li>It reads the <b>catalog</b>, the cluster's definitions, and writes the rows to files.
+ * <li>It begins and ends chains as the catalog demands ({@link ChainPlan}).
+ * <li>It commits a new <b>manifest</b>, which names the files, and reports to the cluster.
+ * </ol>
  */
 public final class BackupWriter {
   /** A feed that is this far behind and does not move is reported. */
@@ -68,11 +79,13 @@ public final class BackupWriter {
    * The state after a round.
    *
    * @param restorable the newest moment to which all tables can be restored
-   * @param upTo earlier than that if scans or erasures are overdue
+   * @param upTo the time by which the backup's age is judged. It is {@code restorable}, or earlier
+   * if the scans of tables without a feed, or the saved erasures, are overdue
    * @param copying the tables whose base is being scanned
    * @param rows saved in this round
    * @param away the regions that are down or cut off
-   * @param restorableWithout a later moment than {@code restorable}, which lacks their latest rows
+   * @param restorableWithout a later moment than {@code restorable}, which lacks the latest rows of
+   * the away regions
    */
   public record Progress(
       Optional<HlcTimestamp> restorable,
@@ -98,9 +111,13 @@ public final class BackupWriter {
   private Manifest manifest;
   private Catalog catalog;
   private Set<Region> away;
+  /** The away regions that this process still reaches. */
   private Set<Region> answering = Set.of();
 
-  /** The last catalog that was planned. It has the definitions of the newest file. */
+  /**
+   * The catalog of the last call of {@code plan}. It has the same definitions as the newest catalog
+   * file.
+   */
   private Optional<Catalog> savedCatalog;
 
   private BackupWriter(Context context, Archive archive, Optional<Manifest> last)
@@ -144,7 +161,8 @@ public final class BackupWriter {
   }
 
   /**
-   * Returns a new writer of the same backup. It never begins one, as on a disk that is not mounted.
+   * Returns a new writer of the same backup. It fails instead of beginning a new backup if the
+   * manifests are gone, as on a disk that is not mounted.
    */
   public BackupWriter reopen() throws IOException, RefusedException {
     if (archive.findManifest().isEmpty()) {
@@ -173,7 +191,8 @@ public final class BackupWriter {
     answering = found.answering();
     if (!found.regions().equals(away)) {
       away = found.regions();
-      // A restore of the branches tells the rows apart by the homes that they have now.
+      // Saves the catalog even if no definition has changed. A restore of the branches needs the
+      // present homes, to tell which rows belong to the away regions.
       readCatalog();
       plan(Set.of());
       manifest = archive.add(manifest, catalog);
@@ -199,7 +218,10 @@ public final class BackupWriter {
     return report(rows, new ArrayList<>(round.problems()));
   }
 
-  /** A feed that asks for the old name of a table is refused as if the history were gone. */
+  /**
+   * Whether a table was renamed, dropped or replaced during the round. A feed that asks for the old
+   * name is refused as if the history were gone, and that refusal must not end the chain.
+   */
   private boolean hasLostItsName(TableSpec table) {
     return catalog.directory().table(table.name()).filter(now -> now.id() == table.id()).isEmpty()
         || catalog.history().changes().stream()
@@ -208,7 +230,10 @@ public final class BackupWriter {
             .anyMatch(old -> !old.name().equals(table.name()));
   }
 
-  /** A failover ends the feed of a branch, and the table's chain takes over again. */
+  /**
+   * Whether the reader's chain is a branch whose table has no away home any more. A failover ends
+   * the feed of a branch, which is no problem, because the table's chain takes over again.
+   */
   private boolean isFinishedBranch(ChainReader reader) {
     return manifest.branches().stream()
             .anyMatch(branch -> branch.chain().id() == reader.chain().id())
@@ -248,7 +273,10 @@ public final class BackupWriter {
     return new Outage(catalog, context.domain, away, answering);
   }
 
-  /** Returns the number of saved rows. */
+  /**
+   * Writes what a reader has read to a file, and notes the chain's progress in the manifest.
+   * Returns the number of saved rows.
+   */
   private int save(ChainReader reader, Round round) throws IOException, FormatException {
     Chain chain = reader.chain();
     List<SavedRows.Row> rows = new ArrayList<>(reader.rows().size());
@@ -262,10 +290,12 @@ public final class BackupWriter {
       round.onProblem(reader, "the rows of a subject can't be sealed, because " + e.getMessage());
       return 0;
     }
+    // A scan of the present that has just ended stands for the moments from now on.
     if (chain.isScanOf(reader.table()) && !chain.upTo().equals(HlcTimestamp.MAX)) {
       chain = chain.scanned(catalog.at());
     }
-    // All rows of a large transaction have one time, and can take several rounds.
+    // Reports a feed that stands still. An unchanged time alone does not show that, because all
+    // rows of a large transaction have one time, and can take several rounds.
     if (chain.hasBase()
         && rows.isEmpty()
         && chain.upTo().equals(reader.savedUpTo())
@@ -284,6 +314,12 @@ public final class BackupWriter {
     return rows.size();
   }
 
+  /**
+   * Brings the manifest up to date with the catalog. It saves the catalog if definitions have
+   * changed, and begins and ends chains and branches.
+   *
+   * @param brokenChains the ids of the chains whose history is gone
+   */
   private void plan(Set<Integer> brokenChains) throws IOException {
     int known = manifest.history().changes().size();
     manifest = manifest.plusChanges(savedCatalog.orElse(catalog), catalog);
@@ -296,6 +332,10 @@ public final class BackupWriter {
     manifest = outage().planBranches(manifest);
   }
 
+  /**
+   * Stores the manifest under the next number. If that number is taken by a manifest with this
+   * writer's id, a prune has come between, so this takes over the prune and tries again.
+   */
   private void commit() throws IOException, ReplacedException {
     manifest = manifest.after(manifest, manifest.writer());
     while (!archive.commit(manifest)) {
@@ -341,15 +381,19 @@ public final class BackupWriter {
     return new Progress(restorable, upTo, copying, rows, problems, away, without);
   }
 
-  /** A whole millisecond, so that a restore takes it as it is printed. */
+  /**
+   * The newest restorable moment, rounded down to the end of a millisecond, so that a restore
+   * accepts the time as it is printed.
+   */
   private static Optional<HlcTimestamp> newestOf(Backup backup) {
     return Streams.findLast(Backup.spans(backup.moments()).stream())
         .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
   }
 
   /**
-   * The copy of a multi-master table is as old as its slowest link. During a failover that is
-   * expected.
+   * The time up to which the backup of a multi-master table has the writes of all regions. The
+   * backup follows one region's copy, which is as old as its slowest link. Returns MAX, for no
+   * limit, for other tables and during a failover, when such a lag is expected.
    */
   private HlcTimestamp completeUpTo(SavedTable table) {
     Bytes token = table.lastWithBase().map(Chain::token).orElse(Bytes.EMPTY);
@@ -369,7 +413,11 @@ public final class BackupWriter {
   }
 
   /**
-   * An old scan and old erasures leave all moments restorable, so their age must show otherwise.
+   * The time from which a table counts as not backed up; MAX if it is gone and needs no more
+   * reading. For a table without a feed, that is two scan intervals after its last scan.
+   *
+   * <p>The restorable moments alone would not show this, because an old scan and an old copy of the
+   * erasures leave all moments restorable.
    */
   private HlcTimestamp overdueSince(SavedTable table) {
     Optional<Chain> chain = table.lastWithBase();

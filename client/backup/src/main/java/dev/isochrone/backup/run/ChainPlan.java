@@ -17,7 +17,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Brings the tables of a manifest in line with a new catalog, and begins and ends chains. Pure. */
+/**
+ * Brings the tables of a manifest in line with a new catalog, and begins and ends their {@link
+ * Chain chains}. Pure; used once.
+ *
+ * <p>A new table gets a chain. A table in use gets a further chain when the schedule asks for a new
+ * base, or when its chain is <b>broken</b>, because the cluster lacks the history to continue it. A
+ * dropped table is read to its end while the cluster keeps it. The chains of a table that the
+ * cluster has purged end at once.
+ */
 final class ChainPlan {
   private final Manifest manifest;
   private final Catalog catalog;
@@ -56,7 +64,9 @@ final class ChainPlan {
         .forEachOrdered(change -> arrivals.putIfAbsent(change.tableId(), change.at()));
     tables.putAll(manifest.tables());
     catalog.directory().sqlTables().inUse().forEach(this::discover);
-    // A purged table leaves a hole only if other objects of SQL may need it.
+    // Also adds the tables that have come and gone since the last plan. A purged table has no rows
+    // to save, so it leaves a hole in the restorable moments. It is therefore added only if other
+    // objects of SQL may need it.
     arrivals.keySet().stream()
         .flatMap(id -> timeline.periodsOf(id).limit(1))
         .map(Timeline.Period::table)
@@ -101,7 +111,10 @@ final class ChainPlan {
         : continueChains(new SavedTable(spec, table.since(), HlcTimestamp.MAX, table.chains()));
   }
 
-  /** Nodes take writes until they hear of a drop, so a table lives until after its last change. */
+  /**
+   * When a table that is dropped, replaced or no longer wanted ends for the backup. Nodes take
+   * writes until they hear of a drop, so that is no earlier than just after its last saved change.
+   */
   private HlcTimestamp endOf(SavedTable table) {
     int id = table.spec().id();
     HlcTimestamp end =
@@ -111,7 +124,11 @@ final class ChainPlan {
         .reduce(end.equals(HlcTimestamp.MAX) ? catalog.at() : end, HlcTimestamp::max);
   }
 
-  /** Reads a kept table to its end. It gets a base only if no feed leads there. */
+  /**
+   * Plans the chains of a table that is dropped, but that the cluster still keeps. A chain ends
+   * once it has passed the drop by a margin, or is broken. The table gets a new base only if it has
+   * arrived since the last plan, and no chain follows or copies it.
+   */
   private SavedTable finishChains(SavedTable table) {
     long endMillis = table.until().millis() + SavedTable.DROP_MARGIN.toMillis();
     Predicate<Chain> isOver =
@@ -129,7 +146,10 @@ final class ChainPlan {
         : next;
   }
 
-  /** The first moment that the chains of a table lack; MIN for a table older than the backup. */
+  /**
+   * The moment at which a table's next base would leave no hole: where its newest chain stands, or
+   * when the table arrived. MIN for a table without chains that is older than the backup.
+   */
   private HlcTimestamp nextStart(SavedTable table) {
     Optional<Chain> newest = table.lastWithBase();
     HlcTimestamp start = newest.map(Chain::upTo).orElse(table.since());
@@ -138,6 +158,11 @@ final class ChainPlan {
         : start.max(arrivals.getOrDefault(table.spec().id(), start));
   }
 
+  /**
+   * Plans the chains of a table in use. It drops an unfinished base if a chain is broken, and ends
+   * the chains that are over. It begins a new chain unless a base is under way, or the newest chain
+   * is intact and not yet due for a successor.
+   */
   private SavedTable continueChains(SavedTable table) {
     boolean isBroken = table.chains().stream().anyMatch(chain -> brokenChains.contains(chain.id()));
     SavedTable next =
@@ -158,7 +183,8 @@ final class ChainPlan {
     }
     // The next chain continues without a hole if history still has that moment.
     HlcTimestamp start = nextStart(next);
-    // The copy of a multi-master table in another region may have it even if the feed has ended.
+    // After a break, that moment is gone, and the new base is as of now. A multi-master table gets
+    // one more try, because its copy in another region may still have the moment.
     boolean isGone =
         isBroken && (table.spec().placement().locality().isHomed() || table.isCopying());
     boolean isNow =

@@ -45,7 +45,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a cluster through its client, which it makes avoid the regions that are away.
+ * Reads the catalog and the rows of a cluster for a backup, through the Java client. It also tells
+ * the client to avoid the regions that are away.
  *
  * @param domain empty for the rows that no residency domain binds
  */
@@ -54,7 +55,10 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
   /** A step of a scan ends after the page with this many bytes. */
   private static final int STEP_BYTES = 4 << 20;
 
-  /** For tables without a feed. A follower, or a replica that has just started, may lack rows. */
+  /**
+   * For tables without a feed, which are scanned at the present. Only leaders may answer, because a
+   * follower, or a replica that has just started, may lack rows.
+   */
   private static final ReadLevel FROM_LEADERS = ReadLevel.of(Consistency.REGION_STRONG);
 
   @Override
@@ -110,6 +114,8 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
 
     @Override
     public Page copy(Chain chain) throws RefusedException, InterruptedException, FormatException {
+      // A multi-master table has a feed if it has history when its base begins. Later steps of that
+      // base tell this by the token.
       boolean hasFeed =
           isHomed
               || !chain.token().isEmpty()
@@ -122,6 +128,8 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
       List<SavedRows.Row> rows = new ArrayList<>();
       Bytes resume = scan(chain, hasFeed, rows);
       requireSameCopy(token);
+      // When the base is complete, a multi-master chain with a feed gets a last change other than
+      // MIN, which tells it apart from a scan without a feed.
       return new Page(
           rows,
           resume.isEmpty()
@@ -130,7 +138,10 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
               : chain.copying(resume, token));
     }
 
-    /** Adds whole pages, and returns the token of the next one. */
+    /**
+     * Adds whole pages of the base to {@code read}. Returns the token of the next page, or an empty
+     * token at the end of the table.
+     */
     private Bytes scan(Chain chain, boolean hasFeed, List<SavedRows.Row> read)
         throws RefusedException, FormatException {
       ScanOptions options =
@@ -182,7 +193,10 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
           isHomed ? byRegion : Map.of());
     }
 
-    /** A chain of a multi-master table has the past of one region's copy. */
+    /**
+     * Refuses to go on if another region serves a multi-master table now. Its chain has the past of
+     * one region's copy, so the table then needs a new chain.
+     */
     private void requireSameCopy(Bytes token) throws RefusedException, FormatException {
       if (!isHomed) {
         requireSameCopy(token, client.backups().servingRegion(table));

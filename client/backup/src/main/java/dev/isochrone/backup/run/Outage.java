@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * What a backup can read while some regions are away, and the {@link Branch branches} that it needs
- * meanwhile. Pure.
+ * meanwhile. A table's chain waits for all its homes. A branch saves the changes of the other homes
+ * in the meantime. Pure.
  *
  * @param domain that of the backup
  * @param away usually empty
@@ -34,7 +35,10 @@ import java.util.stream.Stream;
  */
 record Outage(
     Catalog catalog, Optional<DomainName> domain, Set<Region> away, Set<Region> answering) {
-  /** Says why a chain is not read. Each attempt would take a whole timeout from the others. */
+  /**
+   * Says why a chain can't be read during the outage; empty if it can. Trying anyway would make the
+   * other chains wait for a whole timeout.
+   */
   Optional<String> findObstacle(TableSpec table, Chain chain) {
     if (away.isEmpty()) {
       return Optional.empty();
@@ -81,8 +85,11 @@ record Outage(
   }
 
   /**
-   * Gives an open branch to each table with a home that is away, and ends all others. An ended
-   * branch stays only if it has moments that the table's chain lacks.
+   * Gives an open branch to each table with a home that is away, and ends all other branches. An
+   * ended branch stays only if it has moments that the table's chain lacks.
+   *
+   * <p>A branch whose table has no healthy home can't have changes, so it advances to the catalog's
+   * time without being read.
    */
   Manifest planBranches(Manifest manifest) {
     SortedMap<Integer, TableSpec> waiting = new TreeMap<>();

@@ -17,7 +17,11 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Lets the readers of all open chains take turns for a while. Not thread-safe. */
+/**
+ * The reading phase of one round of a backup. The readers of all open chains take turns on one
+ * thread. After each step, a reader says how soon it wants its next turn. A reader that is refused
+ * gets no further turn in this round. Not thread-safe.
+ */
 final class Round {
   /** Bounds the memory of a backup, and the size of its files. */
   private static final int BYTES_MAX = 32 << 20;
@@ -38,9 +42,11 @@ final class Round {
   private final Map<ChainReader, String> problems = new LinkedHashMap<>();
 
   /**
-   * The readers begin in this order, as far as the outage lets them.
+   * Gives each reader a first turn, in the order of the list. A reader that the outage blocks gets
+   * a problem instead.
    *
-   * @param onUnreachable spares the later readers the timeouts of a region that has just failed
+   * @param onUnreachable runs when a step was slow or has not reached a home. It looks for failed
+   * regions, which spares the later readers their timeouts
    */
   Round(List<ChainReader> readers, Outage outage, Runnable onUnreachable, Ticker ticker) {
     this.onUnreachable = onUnreachable;
@@ -55,7 +61,11 @@ final class Round {
     }
   }
 
-  /** Reads until the time has passed, the memory is full, or the latch opens. */
+  /**
+   * Reads until the time has passed, the memory is full, or the latch opens.
+   *
+   * @param known a recent time of the cluster; a feed that has not reached it is behind
+   */
   void run(Duration length, HlcTimestamp known, CountDownLatch stop)
       throws InterruptedException, FormatException {
     long end = ticker.nanos() + length.toNanos();
@@ -102,6 +112,7 @@ final class Round {
     problems.remove(reader);
   }
 
+  /** The ids of the chains that can't continue, because the cluster lacks their history. */
   Set<Integer> brokenChains() {
     return brokenChains;
   }

@@ -13,7 +13,10 @@ import java.time.Duration;
  * @param scansAfter earlier scans are repeated at once
  */
 public record Schedule(Duration baseEvery, Duration scanEvery, HlcTimestamp scansAfter) {
-  /** Whether the table needs a successor of this chain by now. */
+  /**
+   * Whether the table needs a successor of this chain by now. A chain without a feed also needs one
+   * as soon as its table can have a feed.
+   */
   boolean isDue(SavedTable table, Chain chain, HlcTimestamp now) {
     long ageMillis = chain.upTo().min(now).millis() - chain.from().millis();
     return !chain.isScanOf(table.spec())

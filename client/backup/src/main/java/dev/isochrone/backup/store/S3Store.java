@@ -32,7 +32,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class S3Store implements ObjectStore {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The largest file over a link of 1 Mbit/s. */
+  /** Long enough to send the largest file over a link of 1 Mbit/s. */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
 
   private static final int CONFLICT = 409;
@@ -74,7 +74,7 @@ final class S3Store implements ObjectStore {
         .overrideConfiguration(settings ->
             settings
                 .apiCallTimeout(CALL_TIMEOUT)
-                // A conditional put has met another request for its file.
+                // A conflict means that a conditional put has met another request for its file.
                 .retryStrategy(retries -> retries.retryOnException(e -> hasStatus(e, CONFLICT))))
         // Not all stores know the newer checksums, and each file has its own.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -90,7 +90,7 @@ final class S3Store implements ObjectStore {
     return new S3Store(builder.build(), uri.getAuthority(), path.isEmpty() ? "" : path + "/");
   }
 
-  /** The message omits the text, which may have a password. */
+  /** Parses a URI. The error message omits the text, because it may have a password. */
   private static URI parse(String text) {
     try {
       return new URI(text);

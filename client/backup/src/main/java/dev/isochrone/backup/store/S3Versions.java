@@ -49,9 +49,11 @@ record S3Versions(S3Client client, String bucket) {
   }
 
   /**
-   * The ids of all versions of deleted files, by key. The newest marker comes last, because the
-   * file would return without it. S3 lists it first, and the rest of a file may follow on later
-   * pages.
+   * Lists the ids of all versions and delete markers of the obsolete files, by key, in the order in
+   * which to delete them. The newest marker comes last, because the file would return without it.
+   *
+   * <p>S3 lists that marker first, so ids are pushed to the front. A file's other versions may
+   * follow on later pages.
    */
   private Map<String, Deque<String>> listDeleted(String prefix, Predicate<String> isObsolete) {
     Map<String, Deque<String>> deleted = new LinkedHashMap<>();

@@ -15,10 +15,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the lines of a stream as UTF-8, numbered from 1. A line ends with a line feed; a carriage
- * return before it remains part of the line, unless {@link #detectLineEnd} finds that it ends lines
- * too. A line that is too long is truncated, and reading continues after it. A line that can't be
- * decoded keeps its bytes.
+ * Reads the lines of a stream, numbered from 1, and converts them to UTF-8. A line ends with a line
+ * feed; a carriage return before it remains part of the line, unless {@link #detectLineEnd} finds
+ * that it ends lines too. A line that is too long is truncated, and reading continues after it. A
+ * line that can't be decoded keeps its bytes.
+ *
+ * <p>The encoding comes from the first bytes or from the caller. Otherwise the first line that is
+ * not ASCII decides: the file is Windows-1252 if that line and all later ones look like it, and
+ * else UTF-8.
  *
  * <p>Not thread-safe; callers must serialize access.
  */
@@ -32,22 +36,26 @@ public final class ByteLines {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
+  /** A carriage return with text before and after it. */
   private static final Pattern INNER_RETURN = Pattern.compile("[^\r]\r++ *+[^\r]");
 
   private final ForkableInput in;
   private final Detections detections;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private final Deque<RawLine> pushedBack = new ArrayDeque<>();
+  /** The unread bytes of the buffer begin here, and end before {@code to}. */
   private int from;
   private int to;
   private long lineCount;
+  /** While {@code skipTo} runs, the input seems to end before the line with this number. */
   private long endLine = Long.MAX_VALUE;
   private Optional<Charset> charset; // Empty while all lines were ASCII.
+  /** The size of a code unit: 2 for UTF-16, otherwise 1. */
   private int unitBytes = 1;
   private boolean endsAtReturn;
   private boolean isAfterReturn;
 
-  /** Reads some lines for a decision. */
+  /** Reads lines in order to find something out about the file, such as the order in its dates. */
   interface Scan {
     void read(ByteLines lines) throws IOException;
   }
@@ -184,7 +192,10 @@ public final class ByteLines {
     return new RawLine(lineCount, lineCount == 1 ? withoutMark(content) : content, whole);
   }
 
-  /** Invalid UTF-16 gets a byte order mark, so that it can't pass for UTF-8. */
+  /**
+   * Converts a line to UTF-8. An invalid line keeps its bytes. In UTF-16 it also gets a byte order
+   * mark, so that it can't pass for valid UTF-8.
+   */
   private Bytes decode(Bytes raw, Charset encoding) {
     Bytes mark = unitBytes == 1 ? Bytes.EMPTY : Bytes.wrap("\uFEFF".getBytes(encoding));
     return Encodings.toUtf8(raw, encoding)

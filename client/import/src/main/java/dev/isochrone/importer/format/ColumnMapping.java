@@ -135,7 +135,10 @@ public final class ColumnMapping {
     return key;
   }
 
-  /** Returns the dialect of one column: a timestamp without a time zone needs no such option. */
+  /**
+   * Returns the dialect of one column. A column of SQL's {@code timestamp without time zone} is
+   * read as UTC, so it needs no {@code --time-zone}.
+   */
   FieldDialect dialect(String column) {
     return dialect.zone().isEmpty() && view.isLocalTimestamp(column)
         ? new FieldDialect(
@@ -179,8 +182,9 @@ public final class ColumnMapping {
   }
 
   /**
-   * Replaces each unknown name by the only column that differs in case or word breaks alone, unless
-   * the header has that column too.
+   * Corrects the spelling of a header, so that {@code Postal Code} becomes {@code postal_code}. An
+   * unknown name is replaced if exactly one column differs from it only in case or word breaks, and
+   * the header does not have that column too.
    */
   List<String> respell(List<String> header) {
     List<String> known = Stream.concat(key.stream(), declared().stream()).distinct().toList();

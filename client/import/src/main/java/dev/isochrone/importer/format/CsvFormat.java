@@ -158,7 +158,10 @@ final class CsvFormat implements FieldFormat {
     return c == delimiter || c == '"' || c == '\n' || c == '\r';
   }
 
-  /** Not done by the library's writer, which omits null fields. */
+  /**
+   * Appends a field, in quotes if necessary. The library's writer is not used, because it omits
+   * null fields.
+   */
   private void quote(StringBuilder line, String text) {
     String safe = LIKE_NULL.matcher(text).matches() ? "\\" + text : text;
     if (safe.isEmpty() || safe.chars().anyMatch(this::isSpecial)) {

@@ -16,12 +16,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites the dates of one column as ISO 8601. A date such as 03/04/2020 takes the order of the
- * column's other dates with the same separator, if all that have only one reading agree.
+ * Rewrites the dates of one column as ISO 8601.
+ *
+ * <p>A date such as 03/04/2020 has two readings. Unless the user gives the order, the column's
+ * other dates with the same separator decide: 25/04/2020 proves that the day comes first. If they
+ * prove both orders or neither, the date is refused. So the caller shows fields to {@code observe}
+ * before it calls {@code normalize}.
  */
 final class DateColumn {
   private static final String CLOCK =
       "(?<hour>\\d\\d?)(?<rest>:[\\d:.]++)(?:\\h?(?<half>[AaPp])[Mm])?";
+  /** Groups 1, 3 and 4 are the parts of a date as they are written; group 2 is the separator. */
   private static final Pattern DATE =
       Pattern.compile(
           "(\\d{1,4}|[A-Za-z]{3,9})([-./ ]) ?(\\d\\d?|[A-Za-z]{3,9})[.,]?[-./ ](\\d{1,4})(?:(?:T|,? )"
@@ -87,6 +92,7 @@ final class DateColumn {
               + "; use --date-order dmy or --date-order mdy");
     }
     LocalDate date = readings.keySet().iterator().next();
+    // Reports an example for the summary, preferably one that shows the order of day and month.
     if (date.getDayOfMonth() != date.getMonthValue() || !hasExample) {
       detections.add("dates", name, text.strip().substring(0, parts.end(4)) + " is " + date);
       hasExample = true;
@@ -100,10 +106,12 @@ final class DateColumn {
     return ordersBySeparator.computeIfAbsent(parts.group(2), separator -> new HashSet<>());
   }
 
+  /** Whether the first two parts are short numbers, so that either could be the day. */
   private static boolean isSwappable(Matcher parts) {
     return parts.group(1).length() <= 2 && parts.group(3).length() <= 2;
   }
 
+  /** The valid dates that a field can mean, each with an order that gives it. */
   private Map<LocalDate, DateOrder> readings(Matcher parts) {
     Map<LocalDate, DateOrder> readings = new HashMap<>();
     for (DateOrder order : DateOrder.values()) {

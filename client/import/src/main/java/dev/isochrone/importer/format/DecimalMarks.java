@@ -4,8 +4,11 @@ import dev.isochrone.model.document.ValueType;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites the numbers of one file with a decimal point and without groups of thousands. Only
- * numbers such as 1,234 and 1.234 have two readings; the file's other numbers decide between them.
+ * Rewrites the numbers of one file with a decimal point and without groups of thousands.
+ *
+ * <p>Only numbers such as 1,234 and 1.234 have two readings, and are called <b>doubtful</b>. The
+ * file's other numbers decide between the readings: 12,5 proves that the decimal mark is a comma.
+ * So the caller shows fields to {@code observe} before it calls {@code normalize}.
  */
 final class DecimalMarks {
   private static final Pattern DOUBTFUL = Pattern.compile("[+-]?[1-9]\\d{0,2}[.,]\\d{3}");
@@ -17,8 +20,13 @@ final class DecimalMarks {
 
   private final boolean presumesPoint;
   private final Detections detections;
+  /**
+   * Whether any number has proved a decimal comma; {@code hasPoint} says the same of a decimal
+   * point.
+   */
   private boolean hasComma;
   private boolean hasPoint;
+  /** Whether a decimal point was proved before any comma. Then 1.234 is a fraction. */
   private boolean isPointFirst;
 
   /** With {@code presumesPoint}, 1.234 is a fraction unless a decimal comma precedes it. */
@@ -32,6 +40,8 @@ final class DecimalMarks {
     String word = word(text);
     boolean isDoubtful = DOUBTFUL.matcher(word).matches();
     boolean fitsPoint = WITH_POINT.matcher(word).matches();
+    // A number proves a mark if it fits only one of them. A doubtful number counts only as proof of
+    // a presumed point.
     if (isDoubtful
         ? (presumesPoint && word.contains("."))
         : fitsPoint != WITH_COMMA.matcher(word).matches()) {

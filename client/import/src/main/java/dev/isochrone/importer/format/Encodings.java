@@ -18,7 +18,10 @@ final class Encodings {
 
   private static final String ACCENTED = "àáâãäåæçèéêëìíîïñòóôõöøùúûüßœ";
 
-  /** What text of another code page looks like when it is read as Windows-1252. */
+  /**
+   * Matches what the text of another code page looks like when it is read as Windows-1252:
+   * characters that Western languages don't use, or letters in unlikely places.
+   */
   private static final Pattern MISREAD =
       Pattern.compile(
           String.join(

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The separator and the columns of a TSV or CSV file. The table decides, not statistics: the header
- * is the first record that names all key columns.
+ * The separator and the columns of a TSV or CSV file. They are found by comparing the file with the
+ * table: the header is the first record that, split at one of the candidate separators, names all
+ * key columns.
  *
  * @param names the columns as the file or the user spells them
  * @param width fields in a line; those after the named columns must be empty
- * @param isGuarded see {@link FormulaGuard}
- * @param above the records above the header
+ * @param isGuarded whether cells have apostrophes against formulas; see {@link FormulaGuard}
+ * @param above the records above the header, such as the title of a spreadsheet
  */
 record FileLayout(
     FieldFormat format, List<String> names, int width, boolean isGuarded, List<RawLine> above) {
@@ -62,7 +63,10 @@ record FileLayout(
             + "; use --key, --columns, --delimiter or --header-line");
   }
 
-  /** For columns that the user names: takes the format that gives the first rows as many fields. */
+  /**
+   * Finds the layout if the user has named the columns. It takes the first format that splits the
+   * first rows into as many fields, or into one more that is empty.
+   */
   static FileLayout named(
       ByteLines lines,
       List<FieldFormat> formats,

@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A stream whose rest can be read ahead in constant memory. A file is opened again. A pipe is
- * copied to a temporary file at the first fork; that file has no name, so it vanishes with the
- * process.
+ * A stream whose rest can be read ahead in constant memory. A <b>fork</b> is a second reader that
+ * starts at the present position, and does not consume the input.
+ *
+ * <p>For a fork, a file is opened again. A pipe is copied to a temporary file at the first fork;
+ * that file has no name, so it vanishes with the process.
  */
 public final class ForkableInput implements Closeable {
   private static final long COPY_BYTES_MAX = 1L << 30;
@@ -81,7 +83,10 @@ public final class ForkableInput implements Closeable {
     }
   }
 
-  /** Closing the stream returns the channel to the reader that waits for its fork. */
+  /**
+   * Reads the temporary file from its start. A fork shares the channel with its parent, so closing
+   * the stream only puts the channel back to the parent's position.
+   */
   private static InputStream fromStart(FileChannel copy) throws IOException {
     long waitsAt = copy.position();
     return new FilterInputStream(Channels.newInputStream(copy.position(0))) {

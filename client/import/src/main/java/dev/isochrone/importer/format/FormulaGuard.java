@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Keeps a spreadsheet from running a cell as a formula (CWE-1236), by an apostrophe before its
- * text. A text that already looks guarded gets one more, so that {@link #remove} restores every
- * text.
+ * Keeps a spreadsheet from running an exported cell as a formula (CWE-1236). The <b>guard</b> is an
+ * apostrophe before the text: {@code =1+2} becomes {@code '=1+2}. A text that already looks guarded
+ * gets one more, so that {@link #remove} restores every text.
  *
- * <p>A guarded file also has an apostrophe before the name of its first column. Only such a file
- * loses apostrophes in an import. A program that drops the guards drops this mark with them.
+ * <p>A guarded file also has an apostrophe before the name of its first column, the <b>mark</b>. An
+ * import removes guards only from a file with this mark. A program that drops the guards drops the
+ * mark with them.
  */
 final class FormulaGuard {
   private static final String GUARD = "'";

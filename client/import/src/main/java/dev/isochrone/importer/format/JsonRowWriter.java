@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 public final class JsonRowWriter implements RowWriter {
   private final TableSpec table;
 
-  /** In a table of SQL, an import would give absent columns their defaults. */
+  /**
+   * A null for each column of a table of SQL. They are written for absent columns, to which an
+   * import would otherwise give their defaults.
+   */
   private final Document nulls;
 
   public JsonRowWriter(TableSpec table) {

@@ -14,7 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Reads rows from TSV or CSV lines, with a field for each column of the header. */
+/**
+ * Reads rows from TSV or CSV lines, with a field for each column of the header.
+ *
+ * <p>{@link FileLayout} finds the separator and the header. Some fields, such as the date
+ * 03/04/2020 or the number 1,234, can be read only by comparing them with other rows. So each
+ * record is first <b>observed</b> by {@link DateColumn} and {@link DecimalMarks}. At the first
+ * ambiguous field, the reader looks ahead and observes the whole rest of the file, once.
+ */
 public final class TabularRowReader implements RowReader {
   private static final String SEPARATORS = ",;\t|";
 
@@ -28,6 +35,7 @@ public final class TabularRowReader implements RowReader {
   private final List<FieldDialect> dialects;
   private final Map<Integer, DateColumn> dates = new HashMap<>();
   private final DecimalMarks marks;
+  /** Whether the reader has looked ahead to the end of the file. */
   private boolean hasSeenAll;
   private boolean mayBeTsv;
 
@@ -84,7 +92,9 @@ public final class TabularRowReader implements RowReader {
       ColumnMapping mapping,
       RowValidator validator)
       throws ConversionException, IOException {
-    // TSV allows carriage returns within fields, as `paste` leaves them.
+    // TSV allows carriage returns within fields, as `paste` leaves them. So they may end lines only
+    // if the file would otherwise be a single line, which does not have the given number of
+    // columns.
     if (lines.start().split("\t", -1).length != header.columns().size() && !lines.hasSecondLine()) {
       lines.detectLineEnd();
     }
@@ -143,7 +153,8 @@ public final class TabularRowReader implements RowReader {
     if (layout.width() > layout.names().size()) {
       lines.detections().add("trailing_separator", "ignored");
     }
-    // Semicolons suggest decimal commas, but a file that 0.3.0 read must keep its numbers.
+    // A detected semicolon suggests decimal commas, so 1.234 is not presumed to be a fraction then.
+    // In all other files it is, because a file that release 0.3.0 could read must keep its numbers.
     DecimalMarks marks =
         new DecimalMarks(!isDetected || layout.format().separator() != ';', lines.detections());
     TabularRowReader reader = new TabularRowReader(lines, layout, marks, mapping, validator);
@@ -176,6 +187,7 @@ public final class TabularRowReader implements RowReader {
     }
   }
 
+  /** Whether a text could stand in this column of a row. Only key columns are checked. */
   private boolean fitsKey(int column, String text) {
     try {
       return !(targets.get(column) instanceof ColumnMapping.Target.OfKey)
@@ -265,7 +277,8 @@ public final class TabularRowReader implements RowReader {
   }
 
   /**
-   * Spreadsheets write empty rows as a line of separators; PostgreSQL ends CSV with a line, too.
+   * Whether a record is to be skipped. Spreadsheets write an empty row as a line of separators, and
+   * PostgreSQL ends CSV with a marker line.
    */
   private boolean isEmpty(FieldFormat.Result record) {
     return record instanceof FieldFormat.Result.Fields line

@@ -66,7 +66,7 @@ public final class TabularRowWriter implements RowWriter {
     return open(new TsvFormat(/* escaped= */ true), table, columns, ignoreUnlisted);
   }
 
-  /** The same for CSV. */
+  /** Writes CSV, with the same parameters as {@code tsv}. */
   public static TabularRowWriter csv(TableSpec table, List<String> columns, boolean ignoreUnlisted)
       throws ConversionException {
     return open(CsvFormat.COMMAS, table, columns, ignoreUnlisted);
@@ -155,7 +155,10 @@ public final class TabularRowWriter implements RowWriter {
     return cell(value);
   }
 
-  /** A negative number is no formula, and must stay a number in a spreadsheet. */
+  /**
+   * Formats a value. Numbers get no guard against formulas, because a negative number must stay a
+   * number in a spreadsheet.
+   */
   private Cell cell(Value value) {
     String text = ValueText.format(value).orElseThrow();
     boolean isNumber =

@@ -58,7 +58,7 @@ public final class ValueText {
   }
 
   /**
-   * The same for a value outside a file.
+   * Like {@link #value}, for a value that does not come from a file.
    *
    * @throws IllegalArgumentException the text is no value of this type
    */
