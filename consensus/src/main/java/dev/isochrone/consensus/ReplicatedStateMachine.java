@@ -7,7 +7,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that a Raft group drives.
+ * The state machine that a Raft group drives. A group is the set of members that replicate one log.
+ *
+ * <p>Several state machines, such as the partitions on the same nodes, can use one <i>shared
+ * log</i>. Each entry of such a log has a <i>section</i> for each state machine that takes part in
+ * it. A state machine can leave a shared log, and continue in another log.
  *
  * <p>Calls of {@link #apply}, {@link #install} and {@link #onLeadershipChange} never overlap. Calls
  * of {@link #onAppend} are made one at a time, in log order, and may run concurrently with them.
@@ -34,16 +38,18 @@ public interface ReplicatedStateMachine<P extends Proposal> {
   void apply(LogPosition position, ByteBuffer entry, @Nullable P proposal);
 
   /**
-   * Called instead of {@link #apply} for an entry in this member's log that a state already
-   * contains. In a shared log, it may be that of a state machine that has left.
+   * Called instead of {@link #apply} for an entry in this member's log that is not applied, usually
+   * because the state already contains its effects. In a shared log, the entry may belong to
+   * another state machine, for example to one that has left the log.
    */
   default void onSkipped(ByteBuffer entry) {}
 
   /**
    * Called before the first entry of a shared log.
    *
-   * @param unborn finds a state machine of the same log that waits for its first state. {@link
-   *     #apply} may give it one, durably and at the entry's position
+   * @param unborn finds, by its number, a state machine of the same log that waits for its first
+   * state, such as the child of a split. {@link #apply} may give it that state, durably and at the
+   * entry's position
    */
   default void onShared(IntFunction<Optional<ReplicatedStateMachine<?>>> unborn) {}
 
@@ -65,8 +71,9 @@ public interface ReplicatedStateMachine<P extends Proposal> {
   }
 
   /**
-   * Called when this state machine has left its log, and when it continues in another one. In
-   * between, no other member may get its state: it would miss that it left.
+   * Called with true when this state machine has left its log, and with false when it continues in
+   * another log. In between, its state must not be sent to another member, because that member
+   * would not learn from the state that the state machine has left.
    */
   default void onLeft(boolean hasLeft) {}
 

@@ -21,11 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Long work, open transactions, consumer groups and backups. */
+/**
+ * The console's calls that list long-running work, open transactions, consumer groups and backups.
+ */
 final class ActivityCalls {
   private static final int TRANSACTIONS_MAX = 100;
 
   /**
+   * The open transactions of all nodes.
+   *
+   * @param count how many are open, including those that are not listed
    * @param missing the nodes that do not answer
    */
   record Transactions(List<Open> oldest, int count, List<NodeId> missing) {}
@@ -61,6 +66,7 @@ final class ActivityCalls {
                 .ifPresentOrElse(
                     all -> all.forEach(status -> open.add(new Open(node, status))),
                     () -> missing.add(node)));
+    // The negated age puts the oldest transaction first.
     open.sort(Comparator.comparing(each -> each.status().age().negated()));
     return new Transactions(open.stream().limit(TRANSACTIONS_MAX).toList(), open.size(), missing);
   }

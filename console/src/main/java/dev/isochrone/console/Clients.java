@@ -14,17 +14,26 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A client for each recent caller, whose calls have that caller's rights. Thread-safe. */
+/**
+ * Keeps a client of the cluster for each recent caller of the console. The client's requests have
+ * that caller's rights. Thread-safe.
+ */
 final class Clients implements AutoCloseable {
-  /** Each has a thread, and a connection to every node. */
+  /** The limit is low, because each client has a thread, and a connection to every node. */
   private static final int CLIENTS_MAX = 16;
 
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
-  /** A client's directory has the tables that its caller could see under one policy. */
+  /**
+   * The key of a cached client. It includes the version of the access policy, because a client's
+   * directory has only the tables that its caller could see under that policy.
+   */
   private record Holder(Caller.Connection connection, String token, long policyVersion) {}
 
-  /** A client that is closed once the cache and all calls have let it go. */
+  /**
+   * A client with a count of its users, which are the cache and the running calls. It is closed
+   * when the last user releases it.
+   */
   private static final class Shared {
     final IsochroneClient client;
     final AtomicInteger users = new AtomicInteger(1);
@@ -59,7 +68,7 @@ final class Clients implements AutoCloseable {
     return new Lease(caller);
   }
 
-  /** The client of one call, which it gets when it first needs one. */
+  /** One call's use of a client. The client is acquired when the call first needs it. */
   final class Lease implements AutoCloseable {
     private final Caller caller;
     private @Nullable Shared held;
@@ -91,6 +100,7 @@ final class Clients implements AutoCloseable {
     Holder holder =
         new Holder(caller.connection(), caller.token(), node.access().policy().version());
     Shared known = clients.getIfPresent(holder);
+    // Count this call as a user, unless the count has reached 0 and the client is closed.
     if (known != null && known.users.getAndUpdate(users -> users == 0 ? 0 : users + 1) > 0) {
       return known;
     }

@@ -35,7 +35,10 @@ final class ConflictCalls {
    */
   record Page(List<Pair> conflicts, Optional<DomainName> domain, Bytes next) {}
 
-  /** A record has only the version of its winner, so the present row stands beside the loser. */
+  /**
+   * A conflict record together with the row as it is now. The record has only the winner's version,
+   * not its content, so the page shows the present row beside the lost one.
+   */
   record Pair(
       Bytes id,
       Key key,
@@ -54,6 +57,8 @@ final class ConflictCalls {
   }
 
   /**
+   * The row as it is now.
+   *
    * @param isWinner false if a later write has replaced the winner
    */
   record Present(Optional<Document> row, boolean isWinner) {}
@@ -87,7 +92,10 @@ final class ConflictCalls {
     return new Page(pairs.stream().map(CompletableFuture::join).toList(), domain, next);
   }
 
-  /** Returns whether the record still existed. */
+  /**
+   * Settles the conflict record that the argument {@code id} names. Returns whether the record
+   * still existed.
+   */
   static boolean settle(Visit visit) throws RefusedException, InterruptedException {
     Settlement settlement =
         visit.parse("settlement", word -> Settlement.valueOf(word.toUpperCase(Locale.ROOT)));

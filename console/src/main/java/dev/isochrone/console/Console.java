@@ -160,7 +160,8 @@ public final class Console implements HttpSite, AutoCloseable {
   }
 
   /**
-   * Interrupts no thread, because a statement may be in the storage engine. Close the port first.
+   * Waits a few seconds for the running calls, and closes the clients. It interrupts no thread,
+   * because a statement may be in the storage engine. Close the port first.
    */
   @Override
   public void close() {

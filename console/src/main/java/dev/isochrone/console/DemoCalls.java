@@ -20,7 +20,10 @@ final class DemoCalls {
 
   private DemoCalls() {}
 
-  /** Returns true when it is done. */
+  /**
+   * Performs the button's action: cuts or mends the links between two regions, or stops or starts a
+   * region. Always returns true, once the action is done.
+   */
   static boolean act(Visit visit, Optional<DemoControls> demo)
       throws RefusedException, IOException, InterruptedException {
     DemoControls controls =
@@ -61,6 +64,7 @@ final class DemoCalls {
     }
   }
 
+  /** Checks that the caller may operate the cluster, and writes the action to the audit log. */
   private static void admit(Visit visit, String action, Region region) throws RefusedException {
     Demand demand = Demand.toChange(Action.OPERATE, action, region);
     Checks.require(visit.caller().admit(CALL, demand));

@@ -20,10 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What {@code isochrone status} shows. */
+/**
+ * The console's calls for problems, nodes, partitions and moves of replicas, as {@code isochrone
+ * status} shows them.
+ */
 final class HealthCalls {
   record Health(List<Finding> problems, List<Loss> losses, List<RegionHealth> regions) {}
 
+  /** What the loss of a region would cost now. */
   record Loss(Optional<Boolean> needsOperator, String says) {}
 
   record Finding(boolean isFailure, String says, Optional<Instant> since, String next) {
@@ -40,7 +44,10 @@ final class HealthCalls {
       List<PartitionHealth> partitions) {}
 
   /**
+   * One node of a region.
+   *
    * @param figures empty if the node does not answer
+   * @param suspectedBy how many other nodes suspect that it has failed
    */
   record NodeHealth(NodeId name, Zone zone, Optional<Figures> figures, long suspectedBy) {}
 

@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Adds up the samples of the nodes by region. */
+/**
+ * The console's calls for charts and rates. They add up the load samples of the nodes by region. A
+ * chart has one point for each <i>step</i> of ten seconds.
+ */
 final class LoadCalls {
   /** Long enough that every running node has a sample in each step. */
   static final long STEP_MILLIS = 10_000;
@@ -27,10 +30,11 @@ final class LoadCalls {
   /**
    * A region during one step.
    *
-   * @param nodes how many have a sample of that time. The requests of the others are missing
+   * @param nodes how many nodes have a sample of that time. The requests of the others are missing
+   * @param requests per second
    * @param latency the mean in milliseconds; empty without requests
-   * @param lag that of the slowest link from the region
-   * @param disk the used percentage of the fullest one
+   * @param lag the lag of the slowest link from the region
+   * @param disk the used percentage of the fullest disk
    */
   record Point(
       Region region,

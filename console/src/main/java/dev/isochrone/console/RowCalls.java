@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Where a row is, and what it was. */
+/** The console's calls for a single row: its home and copies, and its former versions. */
 final class RowCalls {
   private static final int VERSIONS_MAX = 50;
 
@@ -94,6 +94,10 @@ final class RowCalls {
         page.completeFrom());
   }
 
+  /**
+   * Reads the row's copy in each region. If the read is refused as a whole, every region shows that
+   * refusal.
+   */
   private static Function<Region, Outcome<ReadAnswer>> read(
       Visit visit, TableSpec table, Key key, Whereabouts place) {
     try {
@@ -106,7 +110,10 @@ final class RowCalls {
     }
   }
 
-  /** Each region would fill an empty region column with its own name, and read another row. */
+  /**
+   * The key that the user has typed, with an empty region column set to this node's region.
+   * Otherwise each region would fill that column with its own name, and read another row.
+   */
   private static Key key(Visit visit, TableSpec table) throws RefusedException {
     return RegionColumnDefaults.fill(
             visit.client().directory(),

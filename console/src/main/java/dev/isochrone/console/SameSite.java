@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 
 /**
- * Keeps other sites from using a visitor's browser, which can reach loopback and shows its
- * certificate by itself.
+ * Keeps other web sites from calling the console through a visitor's browser. That would be
+ * dangerous, because the browser can reach the loopback interface, and presents the visitor's
+ * client certificate without being asked.
  */
 final class SameSite {
   private static final int DNS_NAME = 2;
@@ -20,8 +21,10 @@ final class SameSite {
   private SameSite() {}
 
   /**
-   * Whether the request names this node. A site can point its own name at the node's address (DNS
-   * rebinding), but its pages can't have an address or {@code localhost} as their origin.
+   * Whether the request's Host header names this node. A foreign site can point its own name at the
+   * node's address (DNS rebinding), so a name must be in the node's certificate. An IP address and
+   * {@code localhost} are always accepted, because a foreign site's pages can't have them as their
+   * origin.
    */
   static boolean isOwnHost(HttpSite.Request request) {
     String host;
@@ -47,6 +50,7 @@ final class SameSite {
         && request.header("origin").equalsIgnoreCase(origin);
   }
 
+  /** Whether a name of the certificate is the host, or a wildcard for the host's first label. */
   private static boolean matches(String certified, String host) {
     return certified.equalsIgnoreCase(host)
         || certified.equalsIgnoreCase(host.replaceFirst("^[^.]+", "*"));

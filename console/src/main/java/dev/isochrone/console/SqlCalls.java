@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
-/** Admits the runs of the page SQL. Thread-safe. */
+/**
+ * The console's call that runs the text of the SQL editor. It limits concurrent runs, and ensures
+ * that a text with writes, which the user must confirm, runs only once. Thread-safe.
+ */
 final class SqlCalls {
   /** Leaves threads for the other pages. */
   private static final int RUNS_MAX = 4;
@@ -20,7 +23,10 @@ final class SqlCalls {
 
   private final Semaphore runs = new Semaphore(RUNS_MAX);
 
-  /** A browser may send a request again by itself if its connection ends without an answer. */
+  /**
+   * The ids of recent confirmations; the page makes a new id for each. A known id is refused,
+   * because a browser may send a request again by itself if its connection ends without an answer.
+   */
   private final Set<UUID> confirmations =
       Collections.newSetFromMap(
           Caffeine.newBuilder()

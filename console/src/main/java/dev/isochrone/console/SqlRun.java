@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class SqlRun implements Client {
   private static final int ROWS_MAX = 1_000;
 
-  /** Of all results and notices together. Each text counts a few more, for its object. */
+  /**
+   * The limit for the characters of all results and notices together. Each string counts a few
+   * characters more, for the memory of its object.
+   */
   private static final int CHARACTERS_MAX = 2 << 20;
 
   private static final int CHARACTERS_PER_TEXT = 8;
@@ -97,6 +100,10 @@ final class SqlRun implements Client {
     }
   }
 
+  /**
+   * Runs the text, and runs it again from the start while it fails by a conflict and can be
+   * repeated.
+   */
   private void runRepeating(Session session, String text) {
     session.beginRequest();
     while (true) {
@@ -134,6 +141,7 @@ final class SqlRun implements Client {
               tag));
     }
     session.sync();
+    // The status 'I' (idle) means that no transaction is open.
     if (session.endRequest() != 'I') {
       notices.add("The transaction was rolled back, because the text has no COMMIT.");
     }

@@ -24,7 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One call of a page.
+ * One call that a page of the console makes: its caller, its JSON arguments, and a client with the
+ * caller's rights.
  *
  * @param closed completes when the browser has left, or the connection's time is over
  */
@@ -46,7 +47,10 @@ record Visit(
     return caller.meets(MONITOR);
   }
 
-  /** The same for questions to all nodes. One refusal here spares each node its own. */
+  /**
+   * A client for questions to all nodes, which need the right to monitor. The right is checked
+   * here, so that there is one refusal instead of one on each node.
+   */
   IsochroneClient monitor() throws RefusedException {
     if (!canMonitor()) {
       Checks.require(caller.admit("Cluster/Status", MONITOR));
@@ -94,6 +98,8 @@ record Visit(
   void requireResident(TableSpec table, Region home) throws RefusedException {
     Directory directory = client().directory();
     if (!directory.mayHold(table, home, node.region())) {
+      // Find the regions to suggest. If the home is this node's own region, it says nothing about
+      // where the rows are, so all regions that may store the table are named.
       List<String> others =
           directory.regions().keySet().stream()
               .filter(region ->

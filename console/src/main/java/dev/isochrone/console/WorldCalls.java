@@ -56,9 +56,10 @@ final class WorldCalls {
   /**
    * The links of all partitions from one region to another.
    *
-   * @param lag that of the slowest; empty unless all are known
-   * @param loss the time of the writes that only {@code from} has; empty unless all are known
-   * @param changes that are not acknowledged; a lower bound if the state is unknown
+   * @param lag the lag of the slowest link; empty unless all are known
+   * @param loss the span of time whose writes only {@code from} has, and a failover would lose;
+   * empty unless all are known
+   * @param changes how many changes are not acknowledged; a lower bound if the state is unknown
    */
   record RegionLink(
       Region from,
@@ -129,6 +130,10 @@ final class WorldCalls {
     return links;
   }
 
+  /**
+   * Combines the links of a region's partitions to one peer. The result has the worst of their
+   * states, or an unknown state unless every partition has reported.
+   */
   static RegionLink sum(Region from, Region to, int partitions, List<Link> reported) {
     Optional<Link> worst =
         reported.stream()

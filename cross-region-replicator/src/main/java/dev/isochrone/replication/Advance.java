@@ -15,12 +15,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Moves the cursors of many partitions past changes that have no rows for them. It is safe in any
- * order with the parts that have rows, because a partition that lacks such a part finds a gap.
+ * One message that moves the cursors of many receiving partitions past changes that have no rows
+ * for them. A batch from another region is split into <i>parts</i> for the partitions that have
+ * rows in it. All other partitions must still learn that the batch has passed, and the advance
+ * tells them in bulk.
+ *
+ * <p>For example, an advance covers the sequences (10, 30], and partition 2 has had a part that
+ * ends at 20. Then {@code after} maps 2 to 20: partition 2 moves from 20 to 30, and all other
+ * partitions from 10 to 30. An advance may overtake parts, because a partition that lacks its part
+ * finds a gap and does not move.
  *
  * @param batch has no changes; empty to ask for the cursors only
  * @param after for each partition that has rows in the batch's interval: the end of its last part,
- *     or {@link #LEFT_OUT}
+ * or {@link #LEFT_OUT}
  */
 public record Advance(
     OriginPartition sender, Optional<ChangeBatch> batch, SortedMap<Integer, Long> after) {
@@ -42,7 +49,7 @@ public record Advance(
     return new Advance(sender, Optional.empty(), Collections.emptySortedMap());
   }
 
-  /** The latest time that any of them closes. */
+  /** The latest closed timestamp of these advances. */
   public static HlcTimestamp latest(List<Advance> advances) {
     return advances.stream()
         .flatMap(each -> each.batch.stream())

@@ -26,9 +26,11 @@ final class BatchSplitter {
   }
 
   /**
-   * A part that ends like the batch.
+   * Creates a partition's part of a batch. The part begins after {@code from}, and has the batch's
+   * end and times.
    *
-   * @param changes all that the partition gets after {@code from}; the others count as elsewhere
+   * @param changes all changes that the partition gets after {@code from}. The other sequences of
+   * the interval count as sent to other partitions
    */
   static ChangeBatch part(ChangeBatch batch, long from, List<Change> changes) {
     long to = batch.interval().to();

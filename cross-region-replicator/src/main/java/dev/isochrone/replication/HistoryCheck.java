@@ -4,8 +4,13 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.util.Optional;
 
 /**
- * Whether a peer's position belongs to the history of an outbox. A region that lost the tail of its
- * log gives the lost sequences to new changes, which the peer would mistake for those that it has.
+ * Whether a peer's position belongs to the history of an outbox. The sender checks this when a link
+ * opens.
+ *
+ * <p>Suppose that a peer has applied the changes up to sequence 100, and the sender then starts
+ * from older disks that end at 90. The sender gives the sequences 91 to 100 to new changes, which
+ * the peer would mistake for those that it has. The times reveal this: the new change 100 was
+ * closed later than the peer's frontier.
  */
 public enum HistoryCheck {
   /** The peer has applied a prefix of this outbox, and the outbox still has the rest. */
@@ -36,6 +41,8 @@ public enum HistoryCheck {
     if (frontier.equals(HlcTimestamp.MIN)) {
       return SHARED;
     }
+    // Go back from the peer's position to the end of the last log entry that it has completely, and
+    // compare that entry's closed timestamp with the peer's frontier.
     long entryEnd = applied;
     while (entryEnd > 0) {
       OutboxSlice last = outbox.read(entryEnd - 1, 1);
@@ -53,16 +60,21 @@ public enum HistoryCheck {
     if (entryEnd == applied) {
       return SHARED;
     }
-    // A batch ends inside an entry only if the entry is too large for it.
+    // The peer's position lies inside a log entry. A batch ends there only if the entry is too
+    // large for one batch. If the entry fits, the peer has applied other changes than these.
     OutboxSlice batch = outbox.read(entryEnd, batchBytesMax);
     boolean trimmedMeanwhile = batch.from() > entryEnd;
     return batch.endsInsideEntry() || trimmedMeanwhile ? SHARED : SENDER_LOST_CHANGES;
   }
 
   /**
-   * The event for the sender: the welcome itself, or that the histories differ. After a broken
-   * stream, the peer's partitions can be at different cursors, and only the greatest one may be in
-   * the part that the outbox lost.
+   * Compares a peer's welcome with the outbox, and returns the event for the sender: the welcome if
+   * the link may stream, {@code Diverged} if the histories differ, or {@code Broken} if the link
+   * must try again later.
+   *
+   * <p>After a broken stream, the peer's partitions can be at different cursors, and perhaps only
+   * the greatest one lies in the part that the outbox has lost. So both the greatest and the least
+   * cursor are compared.
    */
   public static SenderEvent.OnStream check(
       SenderEvent.Welcomed welcome, Outbox outbox, int batchBytesMax) {
@@ -84,7 +96,8 @@ public enum HistoryCheck {
       return new SenderEvent.Broken(
           welcome.session(), "the partition has just started, and waits for its other links");
     }
-    // Read after the comparison: if a copy began meanwhile, its later answer counts.
+    // Read the watermark after the comparison, so that it reflects a copy of all rows that has
+    // begun meanwhile.
     return result == SHARED
         ? new SenderEvent.Welcomed(
             welcome.session(), applied, welcome.credits(), Optional.of(outbox.announced()))

@@ -5,16 +5,22 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Batches of a stream that were sent and are not acknowledged yet. There are never more than the
- * peer gave credits for, and each begins where the previous one ended.
+ * The batches of a stream that were sent and are not acknowledged yet. The peer allows a certain
+ * number of such batches, its <i>credits</i>, and there are never more. Each batch begins where the
+ * previous one ended.
  */
 final class InFlightWindow {
+  /** A sent batch. It is full if the outbox had further changes when it was sent. */
   private record Batch(long from, long to, HlcTimestamp closed, boolean isFull) {
     boolean carriesOnlyTime() {
       return from == to;
     }
 
-    /** An acknowledgement with an older frontier was sent before this batch was applied. */
+    /**
+     * Whether an acknowledgement includes this batch. The sequence alone can't tell, because a
+     * batch may carry only a time. An acknowledgement with an older frontier was sent before this
+     * batch was applied.
+     */
     boolean isCoveredBy(long sequence, HlcTimestamp frontier) {
       return to <= sequence && closed.compareTo(frontier) <= 0;
     }
@@ -69,9 +75,9 @@ final class InFlightWindow {
   }
 
   /**
-   * Whether to send a batch that carries only this closed timestamp: it is newer than the last one
-   * sent, and batches without changes have less than a quarter of the credits. With only one of
-   * them in flight, a frontier would advance once per round trip.
+   * Whether to send a batch that carries only this closed timestamp. It must be newer than the last
+   * one sent, and batches without changes must have less than a quarter of the credits. Several of
+   * them may be in flight, because otherwise a frontier would advance only once per round trip.
    */
   boolean shouldSendTime(HlcTimestamp closed) {
     return closed.isAfter(closedSent)

@@ -30,6 +30,10 @@ import java.util.OptionalLong;
  *   PAUSED     resumed                                        -> OPENING
  * </pre>
  *
+ * <p>The outbox numbers its changes with <i>sequences</i>, and <i>announces</i> its last sequence
+ * together with a closed timestamp. The peer grants <i>credits</i>: the number of batches that may
+ * be unacknowledged.
+ *
  * <p>The sender has no state that must survive a restart: the peer's log stores what the peer has
  * applied, and {@code Welcome} reports it. Every stream has its own session number, and events of
  * earlier sessions are ignored.
@@ -37,13 +41,13 @@ import java.util.OptionalLong;
  * <p>Invariants:
  *
  * <ul>
- *   <li>A batch begins where the previous one ended; the first begins at the peer's cursor.
- *   <li>There are never more unacknowledged batches than the peer gave credits for.
- *   <li>A batch without changes, which only carries a closed timestamp, is sent only if the outbox
- *       has nothing else and such batches have less than a quarter of the credits.
- *   <li>A batch never carries a closed timestamp that the outbox has not closed.
- *   <li>A batch never contains a row that the peer must not hold.
- *   <li>Nothing is sent to a peer whose history differs from that of the outbox.
+ * <li>A batch begins where the previous one ended; the first begins at the peer's cursor.
+ * <li>There are never more unacknowledged batches than the peer gave credits for.
+ * <li>A batch without changes, which only carries a closed timestamp, is sent only if the outbox
+ * has nothing else and such batches have less than a quarter of the credits.
+ * <li>A batch never carries a closed timestamp that the outbox has not closed.
+ * <li>A batch never contains a row that the peer must not hold.
+ * <li>Nothing is sent to a peer whose history differs from that of the outbox.
  * </ul>
  *
  * <p>Not thread-safe; one thread owns it.
@@ -89,6 +93,7 @@ public final class LinkSender {
   private int failures; // since the last acknowledgement
 
   private OutboxWatermark announced = OutboxWatermark.NOTHING;
+  /** All peers have applied the outbox up to this sequence. */
   private long settled;
   private long outboxLast; // the last known sequence of the outbox
   private long acknowledged;
@@ -179,7 +184,8 @@ public final class LinkSender {
       case SenderEvent.OutboxAdvanced advanced -> {
         announced = announced.later(advanced.announced());
         settled = Math.max(settled, advanced.settled());
-        // Before a copy of all rows, the watermark has no time, and so is not the later one.
+        // Track the last sequence separately. Before a copy of all rows, the new watermark has no
+        // closed timestamp, so `announced` keeps the old one.
         outboxLast = Math.max(outboxLast, advanced.announced().sequence());
       }
       case SenderEvent.Read read -> read(read.slice());
@@ -265,7 +271,10 @@ public final class LinkSender {
     onApplied(applied);
   }
 
-  /** Sends nothing: the peer would mistake new changes for those that it has. */
+  /**
+   * Closes the stream and reports the difference. No change is sent, because the peer would mistake
+   * new changes for those that it has.
+   */
   private void onDiverged(SenderEvent.Diverged diverged) {
     if (phase != Phase.OPENING) {
       closeAndRetry("invalid welcome: the stream is already open");
@@ -315,6 +324,7 @@ public final class LinkSender {
   }
 
   private void onRefused(Refusal refusal) {
+    // The first redirect to another server is followed at once.
     boolean elsewhere = refusal.kind() == RefusalKind.ELSEWHERE && failures == 0;
     closeStream("refused: " + refusal.code());
     if (refusal.code() == RefusalCode.REGION_REMOVED) {
@@ -343,7 +353,9 @@ public final class LinkSender {
   }
 
   /**
-   * Sends neither the change nor a later closed timestamp, so the peer's frontier stays before it.
+   * Closes the stream at a change that can't be sent, and tries again after the longest delay.
+   * Neither that change nor a later closed timestamp is sent, so the peer's frontier stays before
+   * the change.
    */
   private void park(String why) {
     closeStream(why);
@@ -417,6 +429,8 @@ public final class LinkSender {
   }
 
   private void send(OutboxSlice slice, List<Change> changes) {
+    // The announced times hold only once the peer has all announced changes. While more changes
+    // wait, the batch carries only the times of its own slice.
     boolean hasBacklog = slice.to() < announced.sequence();
     HlcTimestamp closed = hasBacklog ? slice.closed() : slice.closed().max(announced.closed());
     if (window.isEmpty()) {
@@ -451,6 +465,7 @@ public final class LinkSender {
     }
   }
 
+  /** Whether the next batch waits to collect more changes, because many batches are in flight. */
   private boolean isPacing() {
     return phase == Phase.STREAMING && window.pauseNanos() > 0 && nowNanos - nextBatchNanos < 0;
   }

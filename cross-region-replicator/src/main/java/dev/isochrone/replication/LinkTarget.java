@@ -11,8 +11,9 @@ import dev.isochrone.model.ClusterId;
  */
 public record LinkTarget(ClusterId cluster, Peer self, FeatureLevels levels, int creditsMax) {
   /**
-   * Default for {@code creditsMax}. With the sender's pauses, these last for over three seconds
-   * without an acknowledgement, and so for the hand-over of a split or merge.
+   * Default for {@code creditsMax}. With the sender's pauses between batches, so many credits last
+   * for over three seconds without an acknowledgement. That is enough for the hand-over of a split
+   * or merge at the receiver.
    */
   public static final int CREDITS = 64;
 

@@ -32,8 +32,9 @@ public interface Outbox {
   }
 
   /**
-   * Whether the partition may lack changes that another peer has. No link begins then, because a
-   * frontier would pass these changes.
+   * Whether the partition may lack changes that another peer has, because it has lost changes or is
+   * still checking its start. No link opens then, because the peer's frontier would pass these
+   * changes.
    */
   default boolean isInDoubt() {
     return false;
@@ -47,14 +48,18 @@ public interface Outbox {
     return false;
   }
 
-  /** Whether the peer has all rows up to what it acknowledged, and gets no copy of them. */
+  /**
+   * Whether the peer has all rows up to the sequence that it has acknowledged. False while it gets
+   * a copy of all rows.
+   */
   default boolean hasPeerAllRows() {
     return true;
   }
 
   /**
-   * The sender as a batch names it. It knows of every split before the times that were read before
-   * this call.
+   * The description of the sender for the next batch: {@code atStart}, updated by the splits and
+   * merges since. The result includes every split that happened before any closed timestamp that
+   * was read before this call.
    */
   default ChangeBatch.Source current(ChangeBatch.Source atStart) {
     return atStart;

@@ -17,14 +17,14 @@ import java.util.OptionalInt;
  * change if the partition lost changes and continued with a new range of sequences.
  *
  * @param from the requested position; greater if the changes after it were already trimmed, in
- *     which case the slice can't be sent
+ * which case the slice can't be sent
  * @param to equal to {@code from} if there are no changes after it
  * @param endsInsideEntry whether a log entry was too large for the slice
  * @param closed the closed timestamp of the last log entry that ends in the slice; {@link
- *     HlcTimestamp#MIN} if none does
+ * HlcTimestamp#MIN} if none does
  * @param resolved the resolved timestamp of the same entry
  * @param changes ascending, one for each sequence that has one
- * @param freeze the partition's last one, as of a moment after the changes were read
+ * @param freeze the partition's last freeze, as of a moment after the changes were read
  * @param isPartOfCopy see {@link ChangeBatch.Interval#isPartOfCopy}
  */
 public record OutboxSlice(

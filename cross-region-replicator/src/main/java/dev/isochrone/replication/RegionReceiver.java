@@ -20,13 +20,22 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Takes the batches of one link to the partitions of a region, as a pure state machine. After each
- * event, its driver takes the parts that are due. It takes an advance whenever it can send one.
+ * Distributes the batches of one incoming link over the partitions of this region, as a pure state
+ * machine. After each event, its driver takes the parts that are due. The driver takes an advance
+ * whenever it can send one.
  *
- * <p>A round is a batch or a progress query. A partition gets one part at a time, with its rows of
- * the batches that wait. The part begins where the partition's previous one ended, so the partition
- * can find gaps. All other partitions get an {@link Advance}, which can cover many rounds. A round
- * is complete when every partition has reached its end in one of these two ways.
+ * <p>Each batch, and each query of the progress, is a <i>round</i>. A round is complete when every
+ * partition has reached its end, in one of two ways:
+ *
+ * <ul>
+ * <li>A partition with rows in the round gets a <i>part</i>: its rows of the batches that wait. It
+ * gets one part at a time, and each part begins where its previous one ended, so the partition can
+ * find gaps.
+ * <li>All other partitions get one {@link Advance}, which only moves their cursors, and can cover
+ * many rounds.
+ * </ul>
+ *
+ * <p>A partition answers {@code HANDING_OVER} while a split or merge moves its slots.
  *
  * <pre>
  *   a partition answers   then
@@ -45,7 +54,10 @@ public final class RegionReceiver {
           "a partition of the receiving region is being split or merged",
           Duration.ofMillis(50));
 
-  /** The link ends after about five seconds, so that its sender can report the reason. */
+  /**
+   * After this many retries, about five seconds, the link ends, so that its sender can report the
+   * reason.
+   */
   private static final int RETRIES_MAX = 100;
 
   /** Keeps the part of several batches well below the size of a log entry. */
@@ -88,7 +100,9 @@ public final class RegionReceiver {
       return answers.size() < rows.size();
     }
 
-    /** Whether a partition treats the rows of two batches of one source alike. */
+    /**
+     * Whether a partition applies the rows of both batches alike, so that they can share a part.
+     */
     boolean isAppliedLike(Round other) {
       ChangeBatch ours = batch.orElseThrow();
       ChangeBatch theirs = other.batch.orElseThrow();
@@ -154,6 +168,8 @@ public final class RegionReceiver {
   /** The parts to deliver now. */
   public List<Part> takeParts() {
     List<Part> parts = new ArrayList<>();
+    // For each partition, the end of the last earlier round with rows for it. Its next part begins
+    // there.
     Map<Integer, Long> ends = new HashMap<>();
     List<Round> open = joinable();
     for (int i = 0; i < open.size(); i++) {
@@ -172,7 +188,11 @@ public final class RegionReceiver {
     return parts;
   }
 
-  /** An advance up to the first round whose parts are under way; empty if none is needed. */
+  /**
+   * The advance to send now; empty if none is needed. It reaches to the end of the first round
+   * whose parts are still under way, or else of the last joinable round. The partitions with rows
+   * in that round are left out, because their parts take them just as far.
+   */
   public Optional<DueAdvance> takeAdvance() {
     List<Round> open = joinable();
     SortedMap<Integer, Long> after = new TreeMap<>();
@@ -187,6 +207,7 @@ public final class RegionReceiver {
       if (isLast) {
         return advanceTo(round, after, expectsGap);
       }
+      // A partition that is handing over lacks its part of this round, and will report a gap.
       expectsGap |= round.lacksAnswers();
     }
     return Optional.empty();
@@ -232,8 +253,8 @@ public final class RegionReceiver {
   }
 
   /**
-   * Joins the partition's rows of the waiting rounds. With a log entry for each round, a slow
-   * partition would lag by as many commits as the link has credits.
+   * Builds a partition's next part, by joining its rows of the waiting rounds. With a log entry for
+   * each round, a slow partition would lag by as many commits as the link has credits.
    */
   private Part nextPart(int partition, long from, List<Round> waiting) {
     List<Round> joined = new ArrayList<>();
@@ -270,8 +291,10 @@ public final class RegionReceiver {
   }
 
   /**
-   * Returns an answer that reaches the end of an open round. Any other asks for a retry, or ends
-   * the link.
+   * Returns the answer if it reaches the end of the round. Otherwise, if the round is still open, a
+   * hand-over leads to a retry, and anything else ends the link.
+   *
+   * @param expectsGap whether a cursor that is behind is explained by a hand-over
    */
   private Optional<Inbox.Applied> check(
       Round round, Outcome<Inbox.Applied> answer, boolean expectsGap) {
@@ -288,7 +311,10 @@ public final class RegionReceiver {
     return reached;
   }
 
-  /** A round that all partitions have reached completes the earlier ones, too. */
+  /**
+   * Completes the first rounds, up to the last one that all partitions have reached. The earlier
+   * rounds need the answers to their parts, but no advance of their own.
+   */
   private void completeRounds() {
     int reached = 0;
     for (int i = 0; i < rounds.size() && !rounds.get(i).lacksAnswers(); i++) {
@@ -305,7 +331,11 @@ public final class RegionReceiver {
     }
   }
 
-  /** No answer covers a later open round, whose credit the sender would then use too early. */
+  /**
+   * Ends the first rounds with this outcome. While later rounds are open, each answer is limited to
+   * its own batch. Otherwise it could acknowledge an open round, and the sender would use that
+   * round's credit too early.
+   */
   private void complete(int count, Outcome<Inbox.Applied> outcome) {
     for (int i = 0; i < count; i++) {
       Round round = rounds.remove(0);
@@ -321,7 +351,10 @@ public final class RegionReceiver {
     return rounds.get(0).batch.orElseThrow().interval().from();
   }
 
-  /** The first rounds, as far as each one supersedes the one before it. The others wait. */
+  /**
+   * The first rounds that can be delivered together, because each supersedes the one before it. The
+   * other rounds wait.
+   */
   private List<Round> joinable() {
     for (int i = 1; i < rounds.size(); i++) {
       Optional<ChangeBatch> earlier = rounds.get(i - 1).batch;

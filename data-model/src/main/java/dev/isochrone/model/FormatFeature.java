@@ -1,8 +1,9 @@
 package dev.isochrone.model;
 
 /**
- * A function that earlier releases can't read or take part in. It is off until the cluster has
- * reached its {@link FormatLevel}. The level of a released feature never changes.
+ * A capability that earlier releases can't read or take part in. It is off until the cluster has
+ * reached its {@link FormatLevel}, which is the number after each constant. The constant's comment
+ * says what the cluster may do from that level on. The level of a released feature never changes.
  */
 public enum FormatFeature {
   /** Controllers record where the logs of nodes end, and replace, add and remove nodes. */
@@ -82,7 +83,10 @@ public enum FormatFeature {
   REFERENCES_BY_ID(4),
   /** Definitions of SQL remember dropped columns, and nodes undrop columns and rows. */
   UNDROPS_FROM_HISTORY(4),
-  /** Tables have an ancestry, by which erasures reach their predecessors. */
+  /**
+   * Tables record their ancestry, such as the table from which they were restored, so that erasures
+   * reach their predecessors.
+   */
   ANCESTRY(4),
   /** The global directory has the times of the last changes of tables. */
   TABLE_HISTORY(4),
@@ -125,7 +129,10 @@ public enum FormatFeature {
    * fallbacks.
    */
   MULTI_MASTER_SQL(4),
-  /** A prepare waits for the standbys, and a deputy passes the decision on. */
+  /**
+   * A prepare waits for the standbys, and a participant in a second region, the deputy, passes the
+   * decision on.
+   */
   SHORT_COMMITS(4),
   /** The small calls of transactions share one stream for each pair of nodes. */
   STREAMED_CALLS(4),
@@ -133,7 +140,7 @@ public enum FormatFeature {
   STANDBY_CHOICES(4),
   /** Leaders find lost transactions, and settle records whose rows a transaction has written. */
   REPLAYED_TRANSACTIONS(4),
-  /** An index records when it was filled, and fragments run on copies. */
+  /** An index records when it was filled, and parts of queries (fragments) run on copies. */
   WEAK_READS(4),
   /** The first read of a snapshot can rely on the leader's lease. */
   LEASED_SNAPSHOTS(4),

@@ -7,8 +7,13 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** A {@link Summary} that finds the values with a key. A value can have any number of keys. */
+/**
+ * An index over a collection: it finds all values that have a given key. A value can have any
+ * number of keys. The index is a {@link Summary}, so for the values of a {@link SharedMap} it is
+ * updated from an earlier version instead of built again.
+ */
 public final class Grouping<K extends Comparable<K>, V> {
+  /** A key of the index. Sorting by key and then by rank keeps each group together and in order. */
   private record Place<K extends Comparable<K>>(K key, long rank) implements Comparable<Place<K>> {
     @Override
     public int compareTo(Place<K> other) {
@@ -60,6 +65,7 @@ public final class Grouping<K extends Comparable<K>, V> {
     for (var rest = map.entrySet().iterator(); rest.hasNext(); ) {
       Map.Entry<Place<K>, V> first = rest.next();
       firsts.add(first.getValue());
+      // No rank is this high, so the iteration continues with the next group.
       rest = map.from(new Place<>(first.getKey().key(), Long.MAX_VALUE)).iterator();
     }
     return firsts;

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unmodifiable sorted map with an index that is built at its first use. With it, a record has
- * quick look-ups without a further component. Thread-safe.
+ * An unmodifiable sorted map that carries an <i>index</i>: any object that is computed from its
+ * values, at the first use. A record can't have a field for a cache. With this map as a component,
+ * it has quick look-ups all the same. Thread-safe.
  */
 @SuppressWarnings("JdkObsolete") // Released records have components of the type SortedMap.
 public final class IndexedMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
@@ -27,7 +28,9 @@ public final class IndexedMap<K, V> extends AbstractMap<K, V> implements SortedM
     this.indexer = indexer;
   }
 
-  /** The index of a map that the caller has created as one of this class. */
+  /**
+   * The index of a map, which must be an {@code IndexedMap}. The caller must know the index's type.
+   */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The caller knows its indexer.
   public static <I> I indexOf(SortedMap<?, ?> map) {
     return (I) ((IndexedMap<?, ?>) map).index();

@@ -26,8 +26,9 @@ public final class LastResult<A, R> implements Function<A, R> {
   }
 
   /**
-   * Compares all that the result depends on. That is quick if its large parts stay the same
-   * objects.
+   * Creates a function that reuses its result while the argument's {@code inputs} are equal. The
+   * inputs must be all that the result depends on. Comparing them is quick if their large parts
+   * stay the same objects.
    */
   public static <A, R> LastResult<A, R> dependingOn(
       Function<A, ?> inputs, Function<A, R> function) {

@@ -208,8 +208,9 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
     final Map<Summary<V, ?>, Summary.Known<V, ?>> summaries = new ConcurrentHashMap<>();
 
     /**
-     * The last result of each summary in each line of versions, newest first. All versions share
-     * it.
+     * For each summary, recent results from which the result of another version can be computed,
+     * newest first. There is one for each <i>line</i> of versions that differ only a little from
+     * one to the next. All versions of the map share this field.
      */
     final Map<Summary<V, ?>, List<Summary.Known<V, ?>>> lines;
 

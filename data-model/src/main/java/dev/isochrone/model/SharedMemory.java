@@ -4,14 +4,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Divides memory so that large users can't starve smaller ones. Thread-safe.
+ * Divides a budget of memory among users, so that large users can't starve smaller ones. It only
+ * counts bytes, and allocates nothing. Each user has a <i>share</i>. Thread-safe.
  *
  * <p>A share may grow while it leaves as much free as it has itself: the dynamic threshold of
  * Choudhury and Hahne (1998). So any number of large shares leave room for one of half their size.
  *
  * <p>The largest share is not counted and may always grow, so some user always makes progress. The
- * caller must limit the size of one share. All together then have at most that limit, the capacity,
- * and one block each.
+ * caller must limit the size of one share. All shares together then use at most the sum of that
+ * limit, the capacity, and one block for each share.
  */
 public final class SharedMemory {
   private final long capacity;
@@ -72,7 +73,8 @@ public final class SharedMemory {
 
   private synchronized boolean trySet(Share share, long wanted) {
     long before = share.size;
-    // A share that becomes the largest makes the former largest count instead.
+    // The largest share is not counted. If this share becomes the largest, the former largest one
+    // counts instead, so the counted size is at most that one's.
     long counted = Math.min(wanted, largest());
     boolean fits = counted <= before || counted <= free - (counted - before);
     if (fits) {

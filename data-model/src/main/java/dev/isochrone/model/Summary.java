@@ -10,19 +10,28 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * A function of a collection that can take values in and out in any order, such as a sum or an
- * index. The values of a {@link SharedMap} remember its result, and another version updates that by
- * the {@link Delta}. So keep a summary in a constant. Thread-safe.
+ * A result that is computed from all values of a collection, such as a sum or an index, and is
+ * updated instead of computed again. It is defined by how to add a value and how to remove one, in
+ * any order.
  *
- * @param <R> immutable
+ * <p>Each version of a {@link SharedMap} remembers the result for its values. The result for a new
+ * version starts from that of a similar version, and applies only their {@link Delta}. So if one of
+ * 10,000 tables changes, an index of the tables removes one value and adds one. Results are
+ * remembered for each summary object, so keep a summary in a constant. Thread-safe.
+ *
+ * @param <R> the result; immutable
  */
 public final class Summary<V, R> {
-  /** So many lines of versions keep a result to start from. Each open migration is such a line. */
+  /**
+   * How many lines keep a result to start from. A <i>line</i> is a series of versions of the map,
+   * each similar to the one before it. For example, each open migration has its own line.
+   */
   private static final int LINES_MAX = 8;
 
   /** A version that differs in at most so many values continues the line of another one. */
   private static final int STEP_VALUES_MAX = 32;
 
+  /** The result for the version of the map that has these chunks of values. */
   record Known<V, R>(List<List<V>> chunks, R result) {}
 
   private record Step<V, R>(Known<V, R> from, Delta<V> delta) {
@@ -54,8 +63,8 @@ public final class Summary<V, R> {
   }
 
   /**
-   * A map with an entry for each value that has an image. {@link #of} throws an {@code
-   * IllegalArgumentException} if two of them have the same id.
+   * A map from each value's id to its {@code image}. Values with an empty image are left out.
+   * {@link #of} throws an {@code IllegalArgumentException} if two entries have the same id.
    */
   public static <V, T> Summary<V, SharedMap<Integer, T>> byId(
       ToIntFunction<V> id, Function<V, Optional<T>> image) {
@@ -90,6 +99,10 @@ public final class Summary<V, R> {
     return known;
   }
 
+  /**
+   * Chooses the known result to start from: the most recent one that is similar enough, or else the
+   * one with the smallest difference.
+   */
   @SuppressWarnings("unchecked")
   private Step<V, R> shortestStep(List<Known<V, ?>> lines, List<List<V>> to) {
     Step<V, R> best = new Step<>(lines.isEmpty() ? none : (Known<V, R>) lines.get(0), to);
@@ -100,6 +113,10 @@ public final class Summary<V, R> {
     return best;
   }
 
+  /**
+   * The lines with a new result in front. It replaces the result that it started from if the step
+   * was small, and otherwise begins a new line.
+   */
   @SuppressWarnings("ReferenceEquality") // Equality would compare all values.
   private List<Known<V, ?>> continued(List<Known<V, ?>> lines, Step<V, R> step, Known<V, R> last) {
     List<Known<V, ?>> next = new ArrayList<>(lines);

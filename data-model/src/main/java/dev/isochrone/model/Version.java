@@ -5,7 +5,8 @@ package dev.isochrone.model;
  * stamp. The first write of a new home region is therefore newer than every write of the old one,
  * even if the old region's clock was ahead.
  *
- * @param homeEpoch the number of home changes of the row, starting at 1; 0 in multi-master tables
+ * @param homeEpoch 1 at first, and higher after each change of the row's home; 0 in multi-master
+ * tables
  */
 public record Version(int homeEpoch, Stamp stamp) implements Comparable<Version> {
   public Version {

@@ -61,13 +61,20 @@ public final class ConfirmationRounds<W> {
 
   private static final long NOT_LEADING = -1;
 
-  /** So often a round asks all members at once, to find the fastest ones again. */
+  /**
+   * Once in this many rounds, a round is a race: it asks all members at once, to find the fastest
+   * ones again.
+   */
   static final int ROUNDS_PER_RACE = 64;
 
   private final Supplier<Membership> newestMembers;
   private final int waitersMax;
   private final Set<MemberId> awaited = new HashSet<>();
   private final Set<MemberId> unasked = new TreeSet<>();
+  /**
+   * The members that have reported the leader's term in the running round. Between rounds, it keeps
+   * those of the last round, which the next round asks first.
+   */
   private final Set<MemberId> agreeing = new HashSet<>();
   private Membership members = Membership.of(Set.of());
   private long term = NOT_LEADING;
@@ -144,6 +151,7 @@ public final class ConfirmationRounds<W> {
     } else if (members.isMajority(agreeing)) {
       finishRound(Confirmation.CONFIRMED, actions);
     } else if (reportedTerm < term && !unasked.isEmpty()) {
+      // This member is behind and does not count for the majority, so ask the others now.
       askRest(actions);
     } else if (awaited.isEmpty()) {
       finishRound(Confirmation.NOT_CONFIRMED, actions);

@@ -108,9 +108,13 @@ public final class LeadershipConfirmer {
     }
   }
 
-  /** Watches the running round. It must be called under the lock. */
+  /**
+   * Watches the running round: reports it as slow at the second tick that sees it, and ends it at
+   * the timeout. It must be called under the lock.
+   */
   private List<Action<CompletableFuture<Confirmation>>> onTick() {
     isTicking = false;
+    // Rounds are numbered from 1, so the state machine ignores events for round 0.
     long round = rounds.runningRound().orElse(0);
     ticks = round == watchedRound ? ticks + 1 : 0;
     watchedRound = round;

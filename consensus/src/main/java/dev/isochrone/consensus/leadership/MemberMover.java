@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gives the planned members to a Raft group that this process leads, one {@link MemberStep} at a
- * time. The next leader continues. Used by one thread.
+ * Changes the members of a Raft group that this process leads, until they are the planned ones (the
+ * <i>target</i>). The caller calls {@code advance} regularly, and each call starts at most one
+ * {@link MemberStep}. If the leadership changes, the next leader continues. Used by one thread.
  */
 public final class MemberMover {
   /** A new member that is silent for this long no longer holds up other changes. */
@@ -29,13 +30,15 @@ public final class MemberMover {
   private final Function<MemberId, CompletableFuture<Optional<String>>> checkReady;
   private final Consumer<String> log;
 
-  /** The last step, and the members that it led to. */
+  /** Completes when the step that was started last has ended. */
   private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
 
+  /** The target for which the last step was started. */
   private Set<MemberId> stepTarget = Set.of();
+  /** The member that the last step adds; empty for other steps. */
   private Optional<MemberId> joining = Optional.empty();
 
-  /** See {@link MemberStep.View}. */
+  /** The members that this leader has added or found silent, the most recent one last. */
   private final List<MemberId> latecomers = new ArrayList<>();
 
   /**
@@ -61,9 +64,12 @@ public final class MemberMover {
   }
 
   /**
-   * The same for a group whose log alone does not give a member its whole state.
+   * Starts the next step for a group whose log alone does not give a member its whole state. No
+   * step is made while a follower that stays is still fetching a part of its state.
    *
-   * @param isIncomplete asked about the followers that stay and answer; may block
+   * @param isIncomplete whether a member still fetches a part of its state; asked about the
+   * followers that stay and answer; may block
+   * @return whether the group has these members and all of them answer
    */
   public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
     Set<MemberId> ids = target.stream().map(Member::id).collect(Collectors.toSet());
@@ -128,8 +134,9 @@ public final class MemberMover {
   }
 
   /**
-   * The group shrinks below its planned size only while a new member is ready to join. Otherwise a
-   * member that merely restarts would be lost for as long as the new one is down.
+   * Removes a member. If the group would shrink below its planned size, the removal happens only if
+   * a new member is ready to join. Otherwise the group could give up a member that merely restarts,
+   * and stay too small for as long as the new member is down.
    */
   private CompletableFuture<Optional<String>> remove(
       MemberId leaving, Group<?> group, Set<MemberId> members, List<Member> target) {
@@ -170,9 +177,13 @@ public final class MemberMover {
   }
 
   /**
-   * Resigns if the running step may never end, because Ratis has no other way to cancel it. The
-   * leader does so if the joining member has died. After a change of the target, it also does so if
-   * that member is no longer wanted, or if any member is silent. Resigning costs an election.
+   * Resigns if the running step may never end, because Ratis has no other way to cancel it.
+   * Resigning costs an election, so the leader does it only in two cases:
+   * <ul>
+   * <li>The joining member has been silent for so long that it counts as dead.
+   * <li>The target has changed since the step began, and either the joining member is no longer
+   * wanted or some member is silent.
+   * </ul>
    */
   private void resignIfStuck(Group<?> group, Set<MemberId> target) {
     boolean isAnySilent =

@@ -41,14 +41,21 @@ sealed interface MemberStep {
       List<MemberId> latecomers) {}
 
   /**
-   * The next step towards the target. A member joins before another one leaves. But a silent one of
-   * three or more leaves first: with four members, three would have to answer. {@link MemberMover}
-   * delays that step until the new member is ready. No member leaves while one that stays is
-   * silent. A latecomer leads only if no other member can, because a leader serves only once it has
+   * Chooses the next step towards the target, by these rules:
+   * <ul>
+   * <li>A new member joins before an old one leaves.
+   * <li>But if the old member is silent, and the group has three or more members, the old member
+   * leaves first: with four members, three would have to answer. {@link MemberMover} delays that
+   * step until the new member is ready.
+   * <li>No member leaves while a member that stays is silent.
+   * <li>A leader that is not in the target hands over its leadership before it removes a member. It
+   * chooses a latecomer only if no other member can lead, because a leader serves only once it has
    * applied its whole log.
+   * </ul>
    */
   static MemberStep next(View group, Set<MemberId> target) {
     Optional<MemberId> joining = first(target, group.all());
+    // Of the members that must leave, silent ones go first, and the leader goes last.
     Optional<MemberId> leaving =
         first(group.silent(), target)
             .filter(group.all()::contains)
@@ -57,6 +64,7 @@ sealed interface MemberStep {
     boolean isLost = leaving.isPresent() && group.silent().contains(leaving.get());
     boolean isAddingFirst =
         group.all().size() <= target.size() && !(isLost && group.all().size() > 2);
+    // indexOf is -1 for a member that is no latecomer, so such members come first.
     Optional<MemberId> successor =
         group.answering().stream()
             .filter(member -> target.contains(member) && group.all().contains(member))
@@ -64,6 +72,7 @@ sealed interface MemberStep {
             .min(
                 Comparator.<MemberId>comparingInt(group.latecomers()::indexOf)
                     .thenComparing(Comparator.naturalOrder()));
+    // A member that is neither answering nor silent is not in contact with this leader at all.
     boolean isConnected =
         group.all().stream()
             .allMatch(m -> group.answering().contains(m) || group.silent().contains(m));
@@ -95,6 +104,7 @@ sealed interface MemberStep {
     return all;
   }
 
+  /** The least member of the first set that is not in the second set. */
   private static Optional<MemberId> first(Set<MemberId> of, Set<MemberId> without) {
     return new TreeSet<>(of).stream().filter(member -> !without.contains(member)).findFirst();
   }

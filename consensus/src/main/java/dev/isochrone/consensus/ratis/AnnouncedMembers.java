@@ -10,13 +10,16 @@ import java.util.function.LongUnaryOperator;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
- * Tracks how recent the list of members is that a leader has announced to this follower. A state
- * does not name the members, so the follower may install it only once that list is as recent as the
- * state. With an older list it could become the leader, and undo a committed change of members.
+ * Tracks how recent the list of members is that a leader has announced to this follower. Our states
+ * (Raft's snapshots) do not name the members, so the follower may install a state only once that
+ * list is as recent as the state. With an older list it could become the leader, and undo a
+ * committed change of members.
  *
- * <p>A leader repeats its request during an install. Each request announces the members, and says
- * how many committed entries they <i>cover</i>: they include every change in those entries. That
- * number is the request's call id, which Ratis leaves unused. Thread-safe.
+ * <p>While a follower installs a state, the leader repeats its request to install one. Each request
+ * announces the members, and says how many committed entries the list <i>covers</i>: the list
+ * includes every change of members in those entries. That number travels as the request's call id,
+ * which Ratis leaves unused. For example, a state at index 99 may be installed once a list that
+ * covers 100 entries is on disk. Thread-safe.
  */
 final class AnnouncedMembers {
   /** The call id of releases up to 0.2.0. Their members are taken to cover any state. */
@@ -69,14 +72,18 @@ final class AnnouncedMembers {
     return heardCommitIndex.get();
   }
 
-  /** Earlier announcements no longer count, because entries may have replaced their members. */
+  /**
+   * Forgets all earlier announcements, because entries that arrived since may have replaced the
+   * announced members.
+   */
   void onInstallBegun() {
     updateCovered(entries -> 0);
   }
 
   /**
-   * The members of this request are on disk. A new leader may state fewer entries than its
-   * predecessor, but has all committed ones, so the higher number stays.
+   * Notes that the members of this request are on disk. A new leader may state fewer covered
+   * entries than its predecessor did, although it has all committed entries. So the higher number
+   * stays.
    */
   void onStored(InstallSnapshotRequestProto request) {
     last = request;

@@ -6,8 +6,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * The signal that tells a member's apply thread about committed entries. Ratis 3.3.1 keeps it to
- * itself, so this class uses reflection.
+ * Replaces the signal that wakes a member's apply thread when entries are committed, because Ratis'
+ * own signal can get lost (see {@link LastingSignal}). Ratis 3.3.1 keeps the signal in a private
+ * field, so this class uses reflection.
  */
 final class ApplySignal {
   private static final Field STATE = RatisInternals.field("RaftServerImpl", "state");

@@ -11,9 +11,9 @@ public interface ConnectionGate {
   /**
    * Whether to keep a new connection.
    *
-   * @param spoken completes with its first byte
+   * @param spoken completes when the connection's first byte arrives
    * @param closed completes when a connection that was kept has ended
-   * @param close closes it later
+   * @param close lets the gate close the connection later
    */
   boolean admit(CompletionStage<?> spoken, CompletionStage<?> closed, Runnable close);
 }

@@ -26,11 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member whose log was cut vote, for others or for itself, only as its {@link CutNote}
- * admits.
+ * Restricts the votes of a member whose log was cut, that is, shortened because its end was torn or
+ * damaged. Such a member may have lost entries that it acknowledged. So it votes, for others or for
+ * itself, only as its {@link CutNote} admits.
  *
- * <p>The member still asks for pre-votes, because the answers say where the other logs end. The
- * note is read for each vote, because an operator may change it. Thread-safe.
+ * <p>The guard works in both directions. It refuses incoming requests for votes, and it discards
+ * the answers to this member's own requests while the member may not lead. The member still asks
+ * for pre-votes, because the answers say where the other logs end. The note is read for each vote,
+ * because an operator may change it. Thread-safe.
  */
 final class CutLogGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(CutLogGuard.class);
@@ -52,6 +55,11 @@ final class CutLogGuard implements ServerInterceptor {
       return Collections.max(List.of(logged, state.highestDurable()), CutNote.UP_TO_DATE);
     }
 
+    /**
+     * Whether this member must not help to elect the request's candidate, because the candidate's
+     * log is behind this member's, or the note does not admit it. The note no longer counts once
+     * the durable state has an entry of a later term.
+     */
     boolean refuses(RequestVoteRequestProto request, RaftServer.Division self) throws IOException {
       Optional<CutNote> note = CutNote.read(directory);
       LogPosition last = last(self);
@@ -87,7 +95,10 @@ final class CutLogGuard implements ServerInterceptor {
     logs.remove(group);
   }
 
-  /** Deletes the notes, and what was set aside, of the members with a checkpoint after the cut. */
+  /**
+   * Deletes the note and the damaged segments of each member that has a checkpoint from a later
+   * term than its cut. Such a member has all committed entries again.
+   */
   void deleteOutdated() {
     logs.forEach((group, log) -> {
       try {
@@ -104,10 +115,11 @@ final class CutLogGuard implements ServerInterceptor {
   }
 
   /**
-   * Notes the answer to this member's own request for a vote.
+   * Notes where the log of the answering member ends, when an answer to this member's own request
+   * for a vote arrives.
    *
-   * @throws IOException if the answer must not count. A refusal in its place would end the round
-   *     before the slowest member has answered
+   * @throws IOException if the answer must not count, because this member may not lead yet. To pass
+   * on a refused vote instead would end the round before the slowest member has answered
    */
   void onAnswer(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException {
     CutLog log = logs.get(group(request));
@@ -153,7 +165,10 @@ final class CutLogGuard implements ServerInterceptor {
     return RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
   }
 
-  /** Ratis has several ways to say that a log is empty. */
+  /**
+   * Converts the last entry of a log. Ratis has several ways to say that a log is empty; none of
+   * them has a positive term.
+   */
   private static LogPosition position(TermIndexProto entry) {
     return entry.getTerm() > 0
         ? new LogPosition(entry.getTerm(), entry.getIndex())

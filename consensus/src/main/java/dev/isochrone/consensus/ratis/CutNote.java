@@ -15,9 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says that a member's log was cut, so that it may lack entries that it acknowledged. Raft relies
- * on each member to refuse a candidate that lacks such entries. This member can no longer tell from
- * its own log, so {@link #admits} decides for which candidates it may vote.
+ * A file beside a member's log, which says that the log was cut: it was shortened because its end
+ * was torn or damaged. The member may therefore lack entries that it acknowledged.
+ *
+ * <p>Raft relies on each member to refuse a candidate that lacks such entries. Suppose that A and B
+ * have acknowledged a write that C lacks. If B loses the write and then votes for C, the write is
+ * gone. B can no longer tell this from its own log, so {@link #admits} decides for which candidates
+ * it may vote.
  *
  * @param term the member's term at the cut; no lost entry has a later one
  * @param without members that an operator has declared lost for good
@@ -31,7 +35,7 @@ record CutNote(long term, Cause cause, Set<MemberId> without) {
 
   /** Why the log was cut. */
   enum Cause {
-    /** It looked like a write that was never acknowledged. */
+    /** The end of the log looked like an interrupted write, which was never acknowledged. */
     TORN,
     /** Entries that were completely written are gone. */
     DAMAGED,
@@ -40,8 +44,9 @@ record CutNote(long term, Cause cause, Set<MemberId> without) {
   }
 
   /**
-   * Whether a log that ends here has all committed entries that the member lost. The leader of a
-   * later term had them, and its entries follow them.
+   * Whether a log that ends here has all committed entries that the member lost. That is so if its
+   * last entry has a later term than the cut: the leader of that term had all committed entries,
+   * and appended its own after them.
    */
   boolean isOvercomeBy(LogPosition last) {
     return last.term() > term;
@@ -53,10 +58,13 @@ record CutNote(long term, Cause cause, Set<MemberId> without) {
   }
 
   /**
-   * Whether the member may help to elect a candidate, which may be the member itself. Without a
-   * later term, the candidate must have the best log of all members: then it has each committed
-   * entry that any member still has.
+   * Whether the member may help to elect a candidate, which may be the member itself. A candidate
+   * whose log ends in a later term than the cut is always admitted. Any other candidate must have
+   * the best log of all members, because then it has each committed entry that any member still
+   * has. After damage, this second way is open only once an operator has accepted the possible
+   * loss.
    *
+   * @param candidate where the candidate's log ends
    * @param others the other members
    * @param ends where their logs end, as they have said since the cut
    */

@@ -9,12 +9,13 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.statemachine.StateMachine;
 
 /**
- * Stops a member for good that has applied entries which its leader lacks. This happens to a member
- * that returns after an operator left it out of an election ({@link CutNote#without}). Ratis would
- * let it keep its state, and reject the leader's entries forever.
+ * Permanently stops a member that has applied entries which its leader lacks. This happens to a
+ * member that returns after an operator left it out of an election ({@link CutNote#without}). Ratis
+ * would let it keep its state, and reject the leader's entries forever.
  *
- * <p>The member's votes do no harm until a leader reaches it: the entries that replaced its own
- * have a later term, so Raft's rules prefer them. Thread-safe.
+ * <p>The guard compares the member's last applied entry with the previous entry that each append
+ * request names. Until a leader reaches the member, its votes do no harm: the entries that replaced
+ * its own have a later term, so Raft's rules prefer them. Thread-safe.
  */
 final class DivergenceGuard extends RequestGuard {
   private final Map<RaftGroupId, StateMachine> machines;

@@ -6,7 +6,10 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds this node's member of a group for guards, which exist before the server. Thread-safe. */
+/**
+ * Finds this node's member of a group, which Ratis calls a division. The guards need this class
+ * because they are created before the server. Thread-safe.
+ */
 final class Divisions {
   private volatile @Nullable RaftServer server;
 

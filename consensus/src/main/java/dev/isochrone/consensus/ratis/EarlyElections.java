@@ -26,12 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a follower stand for election after the shortest timeout, if its leader's stream has ended.
- * Ratis 3.3.1 looks at the silence only once in each random timeout, so it can take twice the
- * longest one.
+ * Speeds up the election after a leader's process has died. When the leader's stream of requests
+ * ends, a follower stands for election just after the shortest election timeout. By itself, Ratis
+ * 3.3.1 checks for a silent leader only once in each random timeout, so it can need twice the
+ * longest timeout.
  *
- * <p>Only the time of that look changes. The follower must have heard no leader for the shortest
- * timeout, and begins with a pre-vote. Thread-safe.
+ * <p>This class only adds an earlier check. The follower must still have heard no leader for the
+ * shortest timeout, and still begins with a pre-vote. Thread-safe.
  */
 final class EarlyElections implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
@@ -108,8 +109,10 @@ final class EarlyElections implements ServerInterceptor {
   }
 
   /**
-   * The followers stand in the order of their names, so that they don't split the vote. The first
-   * one waits a little for the timeouts of the others, who would refuse its pre-vote.
+   * How long this follower waits before it stands. The followers stand in the order of their names,
+   * half a timeout apart, so that they don't split the vote. Even the first one waits a tenth
+   * longer than the timeout, because the others refuse its pre-vote until their own timeouts have
+   * passed.
    */
   private Duration waitOf(RaftServer.Division member, RaftPeerId leader) {
     long earlier =

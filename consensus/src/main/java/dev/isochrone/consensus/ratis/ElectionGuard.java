@@ -12,9 +12,16 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the pre-votes of a member that is still applying its log. Reports a dismissal to the
- * member, and other answers to its requests for votes to {@link CutLogGuard}. It wraps Ratis'
- * transport, which is a final class without interceptors for its own calls.
+ * Intercepts this member's outgoing requests for votes:
+ * <ul>
+ * <li>It holds back the pre-votes of a member that is still applying its log.
+ * <li>It tells the member if an answer dismisses it, that is, says that the group does not include
+ * it.
+ * <li>It passes all other answers to {@link CutLogGuard}.
+ * </ul>
+ *
+ * <p>It is a dynamic proxy around Ratis' transport, because that is a final class without
+ * interceptors for its own calls.
  */
 record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard guard)
     implements InvocationHandler {
@@ -48,8 +55,9 @@ record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard 
   }
 
   /**
-   * A leader serves only after it has applied its log, so another member may serve sooner. A member
-   * whose apply is stuck stands, because it may have the only complete log.
+   * Whether this member has committed entries to apply, and is making progress with them. It should
+   * not stand then: a leader serves only after it has applied its log, so another member may serve
+   * sooner. A member whose apply is stuck does stand, because it may have the only complete log.
    */
   private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
     RaftServer.Division self = candidate(vote);

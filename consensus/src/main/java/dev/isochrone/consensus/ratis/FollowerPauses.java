@@ -3,8 +3,10 @@ package dev.isochrone.consensus.ratis;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides when a leader pauses before it sends to one follower. Only that follower's appender may
- * use it.
+ * Decides when a leader pauses before it sends entries to one follower. A commit needs only a
+ * majority, so a follower that the last commit did not need can get fewer, larger requests. At most
+ * one follower pauses at a time. Only this follower's appender, the thread that sends to it, may
+ * use the object.
  *
  * <p>A follower that pauses stays behind, so it would go on pausing even if it is the faster one.
  * Therefore it regularly gets a trial without pauses, in which a slower follower falls behind and
@@ -28,7 +30,10 @@ final class FollowerPauses {
     this.isAnyPausing = isAnyPausing;
   }
 
-  /** Whether a pause begins; {@link #end} must follow then. */
+  /**
+   * Begins a pause if entries were committed without this follower, it is not in a trial, and no
+   * other follower pauses. If this returns true, the caller pauses and then calls {@link #end}.
+   */
   boolean tryBegin(long commitIndex, long matchIndex) {
     if (trialChecksLeft > 0) {
       trialChecksLeft--;

@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChann
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 
 /**
- * Puts each connection of the Raft port before a {@link ConnectionGate}. Ratis has its own copy of
- * Netty, so it can't share this code with the other ports.
+ * Asks a {@link ConnectionGate} whether to keep each new connection of the Raft port. Ratis has its
+ * own copy of Netty, so it can't share this code with the other ports.
  */
 final class GatedSockets extends ChannelInboundHandlerAdapter {
   /** A connection that has not begun HTTP/2 after this time is closed. */
@@ -35,7 +35,10 @@ final class GatedSockets extends ChannelInboundHandlerAdapter {
         .handshakeTimeout(HANDSHAKE_MAX_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Ratis chooses its event loops by the same condition. */
+  /**
+   * Creates the listening channel. It uses epoll if that is available, because Ratis chooses its
+   * event loops by the same condition.
+   */
   private static ServerChannel newChannel(GatedSockets sockets) {
     ServerChannel channel =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
@@ -62,6 +65,10 @@ final class GatedSockets extends ChannelInboundHandlerAdapter {
     connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
   }
 
+  /**
+   * Tells the gate that the caller has sent something, adds the check for revoked certificates, and
+   * then removes itself.
+   */
   private final class FirstBytes extends ChannelInboundHandlerAdapter {
     final CompletableFuture<Void> arrived = new CompletableFuture<>();
 

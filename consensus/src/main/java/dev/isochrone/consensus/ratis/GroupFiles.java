@@ -22,8 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's directory on this member's disk: Ratis' log and votes, and whether the member left the
- * group. Used while Ratis does not use it.
+ * A group's directory on this member's disk. It has Ratis' log and votes, and small marker files
+ * that record the member's history. Most methods are used while Ratis does not use the directory.
+ *
+ * <p>The class covers three events in the life of a member:
+ * <ul>
+ * <li>A <i>founding</i>: a log is divided, and a new group continues the former one with a copy of
+ * its entries.
+ * <li>A start, which first checks that the log fits the state ({@link #prepare}).
+ * <li>Leaving the group. The member deletes its log, but keeps its votes and notes where the log
+ * ended. If it joins again, it must not vote for a candidate that lacks the deleted entries.
+ * </ul>
  *
  * @param directory contains one directory per group
  */
@@ -36,7 +45,7 @@ record GroupFiles(Path directory, GroupId id) {
   /** Exists while a deletion is incomplete. */
   private static final String DELETING = "deleting";
 
-  /** In the directory of the log: where the member's logs ended that it has deleted. */
+  /** In the directory of the log: the position at which the member's deleted logs ended. */
   private static final String DELETED = "deleted";
 
   /** In the directory of the log: the member has applied entries that the group has given up. */
@@ -64,12 +73,13 @@ record GroupFiles(Path directory, GroupId id) {
   }
 
   /**
-   * Creates the files of a group that continues another one after a committed entry, unless that
-   * was done before. Every member does so, so all of them begin with the same log and members. They
-   * need the former entries, because the state may have to be replayed from a checkpoint.
+   * Creates the files of a new group that continues the former group after a committed entry,
+   * unless that was done before. Every member does this, so all of them begin with the same log and
+   * members. The new log has the former entries up to that one, because the state may have to be
+   * replayed from a checkpoint.
    *
    * @throws IOException also if Ratis renamed or deleted a file of the former group meanwhile. Then
-   *     this can be repeated
+   * this can be repeated
    */
   void found(GroupFiles former, LogPosition end) throws IOException {
     if (hasVotes()) {
@@ -88,16 +98,24 @@ record GroupFiles(Path directory, GroupId id) {
     Path members = former.log().resolve(MEMBERS);
     if (Files.exists(members)) {
       LogEntryProto named = LogEntryProto.parseFrom(Files.readAllBytes(members));
+      // Take over the stored members only if they date from the end or earlier. Members with the
+      // term MOVED really belong to a later index.
       if (named.getIndex() <= end.index() && named.getTerm() != MembersGuard.MOVED) {
         Files.copy(members, log().resolve(MEMBERS));
       }
     }
+    // This writes the votes, and thereby marks the founding as complete.
     LogFiles.beginTerm(log(), end.term());
     sync(root());
     sync(directory);
   }
 
-  /** Any entry has a later term than 0, and every log with entries has those of the founding. */
+  /**
+   * Prepares the files of a member that has missed the founding of its group, and so starts with an
+   * empty log. It gets the note of a log that was cut in term 0, and therefore votes only for a log
+   * with entries. That is enough, because every entry has a later term than 0, and every log with
+   * entries has those of the founding.
+   */
   void noteMissedFounding() throws IOException {
     Files.createDirectories(log());
     if (!hasVotes()) {
@@ -113,7 +131,9 @@ record GroupFiles(Path directory, GroupId id) {
   /**
    * Prepares the log for a start with this state.
    *
-   * @return the shelf of the log, which has only segments before a purged part
+   * @param founders the members that count until the log has stored a change of members
+   * @return the shelf of the log. All segments that connect to the log are back under Ratis' names,
+   * so the shelf has only those before a purged part
    * @throws LogLostException if there is a state, but its log is missing or begins after it
    * @throws LogDamagedException if the log needs a {@link #repair}
    */
@@ -134,13 +154,20 @@ record GroupFiles(Path directory, GroupId id) {
     return shelf;
   }
 
-  /** See {@link RatisNode#storedMembers}. */
+  /**
+   * The content of Ratis' file of members; empty if there is none. See {@link
+   * RatisNode#storedMembers}.
+   */
   byte[] storedMembers() throws IOException {
     Path members = log().resolve(MEMBERS);
     return Files.exists(members) ? Files.readAllBytes(members) : new byte[0];
   }
 
-  /** See {@link RatisNode#tryAdopt}. */
+  /**
+   * Prepares a start with another member's state, and stores that member's list of members. Returns
+   * false if this log has an entry of another term at the state's index. See {@link
+   * RatisNode#tryAdopt}.
+   */
   boolean tryAdopt(LogPosition state, byte[] members) throws IOException {
     for (LogSegmentReader segment : LogSegmentReader.list(log())) {
       if (segment.read().entries().stream()
@@ -148,7 +175,9 @@ record GroupFiles(Path directory, GroupId id) {
         return false;
       }
     }
-    // A log that reaches the state stays, and could name other members at a later index.
+    // A log that ends before the state is deleted at the start, so the given members are safe. A
+    // log that reaches the state stays, and could name other members at a later index. Then the
+    // given members are taken only if they are not later than the state.
     if (members.length > 0
         && (OfflineLog.end(log()).index() < state.index()
             || LogEntryProto.parseFrom(members).getIndex() <= state.index())) {
@@ -226,8 +255,9 @@ record GroupFiles(Path directory, GroupId id) {
   }
 
   /**
-   * Whether this member left the group. It may have joined again, but only with the members that
-   * its log names: those that it knew before could form a majority without the present ones.
+   * Whether this member has ever left the group. It may have joined again since. But it must then
+   * use only the members that its log names, because the members that it knew before could form a
+   * majority without the present ones.
    */
   boolean hasLeft() {
     return Files.exists(root().resolve(LEFT));
@@ -253,7 +283,7 @@ record GroupFiles(Path directory, GroupId id) {
     }
   }
 
-  /** Whether this member waits for entries that it has deleted. */
+  /** Whether this member has left the group, and has not yet received the deleted entries again. */
   boolean isRejoining() throws IOException {
     return Files.exists(log().resolve(DELETED)) && !deletedUpTo().equals(LogPosition.START);
   }
@@ -264,7 +294,10 @@ record GroupFiles(Path directory, GroupId id) {
         log().resolve(DELETED), "term=" + last.term() + "\nindex=" + last.index() + "\n");
   }
 
-  /** No entry that this member ever had is after this position. */
+  /**
+   * The last possible position in the member's present term. It stands in for an unknown end of the
+   * log, because no entry that this member ever had is after it.
+   */
   private LogPosition endOfTerm() throws IOException {
     return new LogPosition(hasVotes() ? LogFiles.term(log()) : 0, Long.MAX_VALUE);
   }
@@ -287,7 +320,8 @@ record GroupFiles(Path directory, GroupId id) {
 
   private void noteDeletedEntries() throws IOException {
     LogPosition end = OfflineLog.end(log());
-    // A cut, or an installed state, takes acknowledged entries out of the log.
+    // After a cut or an installed state, the log no longer shows how far the member has
+    // acknowledged entries. Then only its term gives a limit.
     boolean isEndHidden =
         end.equals(LogPosition.START)
             || CutNote.read(log()).filter(note -> !note.isOvercomeBy(end)).isPresent();

@@ -48,6 +48,7 @@ final class GroupGate implements ServerInterceptor {
 
   private final Map<ByteString, LeaseHold> groups = new ConcurrentHashMap<>();
   private final Set<ByteString> starting = ConcurrentHashMap.newKeySet();
+  /** How long a vote is held back after a leader's request. */
   private final Duration lease;
 
   /**
@@ -57,7 +58,10 @@ final class GroupGate implements ServerInterceptor {
     this.lease = lease;
   }
 
-  /** After this returns, no append reaches the group. */
+  /**
+   * Rejects leaders' requests to the group until {@code open}. After this returns, no append
+   * reaches the group.
+   */
   void close(RaftGroupId group) {
     runLocked(group.toByteString(), () -> starting.add(group.toByteString()));
   }
@@ -139,6 +143,10 @@ final class GroupGate implements ServerInterceptor {
         }
       }
 
+      /**
+       * Lets Ratis finish the call. A real vote, unlike a pre-vote, first waits until no leader can
+       * have a lease.
+       */
       private void endRequest() {
         RequestVoteRequestProto request = vote;
         if (group == null
@@ -154,8 +162,9 @@ final class GroupGate implements ServerInterceptor {
   }
 
   /**
-   * A refusal that the former leader can't match to its request. Otherwise Ratis would extend the
-   * lease before it steps down.
+   * Removes the call id from a refusal of a former leader's request, so that this leader can't
+   * match the refusal to its request. Otherwise Ratis would extend that leader's lease before it
+   * steps down.
    */
   private static <A> A withoutCallId(ServerCall<?, A> call, AppendEntriesReplyProto refusal) {
     AppendEntriesReplyProto.Builder anonymous = refusal.toBuilder();

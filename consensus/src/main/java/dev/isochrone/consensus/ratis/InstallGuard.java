@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets Ratis continue with an installed state when any leader sends a message.
+ * Makes Ratis notice that the install of a state has finished, as soon as any leader sends a
+ * message.
  *
  * <p>Ratis 3.3.1 notices that a state was installed only when a leader repeats its request to
- * install it, and rejects all entries until then. If the leader died, the next one may have all
- * entries that this member needs, so it never sends such a request. Or its log begins earlier, and
- * Ratis rejects its request. Therefore this interceptor repeats the request before it passes the
- * message of a leader. Thread-safe.
+ * install it, and rejects all entries until then. If that leader has died, the repetition may never
+ * come. The next leader may have all entries that this member needs, and then sends no such
+ * request. Or its log begins earlier, and Ratis rejects its request. Therefore this interceptor
+ * itself repeats the original request, before it passes on the message of a leader. Thread-safe.
  */
 final class InstallGuard extends RequestGuard {
   private static final Logger LOG = LoggerFactory.getLogger(InstallGuard.class);

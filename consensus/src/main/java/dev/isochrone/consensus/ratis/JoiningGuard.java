@@ -5,10 +5,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Lets a new member vote as soon as its log names it.
+ * Lets a new member vote as soon as its log names it as a member.
  *
- * <p>In Ratis 3.3.1 it begins to vote with a later message of the leader. If the leader died in
- * between, the others could need the vote of the new member and never get it. Thread-safe.
+ * <p>A leader of Ratis 3.3.1 marks its requests to a joining member as "initializing", and the
+ * member begins to vote only with a later request without that mark. If the leader died in between,
+ * the others could need the vote of the new member and never get it. So this guard removes the mark
+ * from the request that brings the admitting entry. Thread-safe.
  */
 final class JoiningGuard extends RequestGuard {
   private final ByteString self;
@@ -26,7 +28,8 @@ final class JoiningGuard extends RequestGuard {
 
   private boolean namesThisMember(AppendEntriesRequestProto append) {
     return append.getEntriesList().stream()
-        // The entry that admits it is not committed yet. Earlier ones are of a former membership.
+        // The entry that admits this member is not committed yet. A committed entry that names it
+        // is from a former membership.
         .filter(entry -> entry.getIndex() > append.getLeaderCommit())
         .flatMap(entry -> entry.getConfigurationEntry().getPeersList().stream())
         .anyMatch(peer -> peer.getId().equals(self));

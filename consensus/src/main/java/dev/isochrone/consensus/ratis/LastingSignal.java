@@ -22,8 +22,8 @@ final class LastingSignal extends AwaitForSignal {
   }
 
   /**
-   * The signal of a thread whose timeouts only make up for lost signals, so that they can be
-   * longer.
+   * Creates a signal on which every timed wait may last at least {@code timeoutMin}. This is for a
+   * thread whose timeouts only make up for lost signals, and so can be longer.
    */
   LastingSignal(Object name, Duration timeoutMin) {
     super(name);

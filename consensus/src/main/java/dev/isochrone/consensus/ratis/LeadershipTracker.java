@@ -10,6 +10,7 @@ package dev.isochrone.consensus.ratis;
  */
 final class LeadershipTracker {
   private long electedTerm;
+  /** The latest term whose leadership this member has lost. */
   private long lostUpTo;
   private long announcedTerm; // the term reported to the state machine as led; 0 if there is none
   private boolean serving;

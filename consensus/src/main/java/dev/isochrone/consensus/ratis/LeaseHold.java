@@ -24,7 +24,10 @@ final class LeaseHold {
   private final Condition passed = lock.newCondition();
   private final long leaseMillis;
 
-  /** A member that restarts may have acknowledged a leader just before. */
+  /**
+   * When the last request of a leader arrived. It begins as the present time, because a member that
+   * restarts may have acknowledged a leader just before.
+   */
   private Timestamp lastRequest = Timestamp.currentTime();
 
   private long term;
@@ -38,7 +41,10 @@ final class LeaseHold {
     return lock;
   }
 
-  /** A leader's request arrived. One of an earlier term is refused, so it extends no lease. */
+  /**
+   * Notes that a leader's request has arrived. A request of an earlier term is ignored, because the
+   * member refuses it, and so it extends no lease.
+   */
   void onLeader(long leaderTerm) {
     if (leaderTerm >= term) {
       term = leaderTerm;
@@ -55,7 +61,8 @@ final class LeaseHold {
     try {
       long remaining;
       while ((remaining = leaseMillis - lastRequest.elapsedTimeMs()) > 0) {
-        // Requests that were on their way when the leader stepped down only extend the wait.
+        // Requests that were on their way when the leader stepped down only extend the wait. But a
+        // request that arrives more than a lease after the wait began shows an active leader.
         if (lastRequest.compareTo(start.addTimeMs(leaseMillis)) > 0) {
           return false;
         }

@@ -22,7 +22,7 @@ final class LogFiles {
   /** Ratis' file with the last applied change of the members. */
   static final String MEMBERS = VOTES + ".conf";
 
-  /** A file that is being written; it means nothing. */
+  /** The name under which a file is written before it is renamed. A leftover can be ignored. */
   static final String TEMPORARY = "rewritten";
 
   private LogFiles() {}

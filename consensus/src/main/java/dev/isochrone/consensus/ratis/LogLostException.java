@@ -37,8 +37,9 @@ public final class LogLostException extends IOException {
   }
 
   /**
-   * The first index of the log; empty if it is missing. The votes and the log are intact then, and
-   * the member can continue from another member's state that reaches up to this index.
+   * The first index of the log; empty if the log is missing. If there is an index, the votes and
+   * the log are intact, and the member can continue from another member's state that reaches up to
+   * this index.
    */
   public OptionalLong logStart() {
     return from < 0 ? OptionalLong.empty() : OptionalLong.of(from);

@@ -18,13 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds where a log is torn or damaged, and cuts it there, before Ratis opens it. The member keeps
- * its votes, and gets the entries or a state from a leader.
+ * Finds where a log is torn or damaged, and cuts it there, before Ratis opens it. A log is
+ * <i>torn</i> if its end looks like a write that a power loss has interrupted, and <i>damaged</i>
+ * if it has any other defect. A <i>cut</i> sets the bad entry and all later ones aside, in files
+ * that Ratis ignores. The member keeps its votes, and gets the entries or a state from a leader.
  *
  * <p>A cut that is interrupted is completed at the next start, because it writes its {@link
  * CutNote} first, and removes segments from the end.
  *
- * @param log the directory of the segments, none of which is shelved
+ * @param log the directory of the segments, none of which is on the {@link LogShelf}
  */
 record LogRepair(Path log) {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
@@ -53,6 +55,10 @@ record LogRepair(Path log) {
     }
   }
 
+  /**
+   * Finds the first defect, without reading the segments that end before the durable state. An
+   * incomplete last entry is no defect, and is removed here.
+   */
   private Optional<Damage> find(ReplicatedStateMachine<?> state) throws IOException {
     long durable = state.durableUpTo().index();
     List<LogSegmentReader> segments = LogSegmentReader.list(log);
@@ -73,20 +79,22 @@ record LogRepair(Path log) {
         segment.truncate(content.bytesBefore(next));
         LOG.warn("removed an incomplete entry at the end of {}", segment.path());
       } else if (content.rest() != Rest.NONE) {
+        // An entry that the state contains was written completely, so a hole in it is damage.
         boolean isTorn = content.rest() == Rest.TORN && next > durable;
         String description =
             "%s is %s at entry %s".formatted(segment.path(), isTorn ? "torn" : "damaged", next);
         return Optional.of(new Damage(next, isTorn ? Cause.TORN : Cause.DAMAGED, description));
       }
     }
-    // A log that ends before the checkpoint is only outdated: the member has installed a state.
+    // A log that ends before the durable state has lost applied entries. But if it even ends before
+    // the checkpoint, it is only outdated: the member has installed a state.
     return next <= durable && next > state.checkpointedUpTo().index()
         ? Optional.of(new Damage(next, Cause.DAMAGED, log + " lacks entries that were applied"))
         : Optional.empty();
   }
 
   /**
-   * Sets aside what can't be used, and notes that it may have been acknowledged.
+   * Sets aside the entries that can't be used, and notes that they may have been acknowledged.
    *
    * @return false if all of the log can be used
    */
@@ -97,15 +105,17 @@ record LogRepair(Path log) {
     }
     Damage damage = found.get();
     long term = LogFiles.term(log);
+    // A new tear must not replace the stricter note of earlier damage that still counts.
     boolean isStillDamaged =
         CutNote.read(log)
             .filter(note -> note.cause() == Cause.DAMAGED)
             .filter(note -> !note.isOvercomeBy(state.durableUpTo()))
             .isPresent();
     new CutNote(term, isStillDamaged ? Cause.DAMAGED : damage.cause(), Set.of()).write(log);
-    // The new term deposes a leader that still counts on the lost entries, and never resends them.
+    // Begin a new term. This deposes a leader that still counts on the lost entries, and would
+    // never resend them.
     LogFiles.beginTerm(log, term + 1);
-    // Ratis can't continue a log that ends before the state.
+    // Ratis can't continue a log that ends before the state, so such a log is set aside as a whole.
     long index = damage.index() <= state.durableUpTo().index() ? 0 : damage.index();
     List<LogSegmentReader> segments = LogSegmentReader.list(log);
     for (int i = segments.size() - 1; i >= 0 && segments.get(i).mayContain(index); i--) {
@@ -118,7 +128,10 @@ record LogRepair(Path log) {
     return true;
   }
 
-  /** Never writes into the segment, because another log may share its file. */
+  /**
+   * Sets aside the entries of a segment from this index on. It never writes into the segment's
+   * file, because another log may share that file through a hard link.
+   */
   private void setAside(LogSegmentReader segment, long index) throws IOException {
     Path aside = log.resolve(ASIDE + segment.ratisName());
     Files.deleteIfExists(aside);
@@ -133,7 +146,11 @@ record LogRepair(Path log) {
     LogFiles.replace(open, content.before(index));
   }
 
-  /** Refuses a member that would elect itself without entries that it acknowledged. */
+  /**
+   * Refuses to start a group's only member if its log was cut after damage. The member would elect
+   * itself without entries that it acknowledged. It is also refused if one partition of a shared
+   * log has stored entries that the log has lost and another partition lacks.
+   */
   void checkSoleMember(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
     Optional<CutNote> note = CutNote.read(log);
     if (note.isEmpty() || !isSoleMember(founders)) {
@@ -157,7 +174,7 @@ record LogRepair(Path log) {
   /**
    * Whether Ratis would let this member lead without another vote.
    *
-   * @param founders count until a change of the members is applied
+   * @param founders the group's first members, which count until a change of the members is applied
    */
   boolean isSoleMember(List<Member> founders) throws IOException {
     Path file = log.resolve(LogFiles.MEMBERS);

@@ -19,8 +19,9 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Gives the entries in a node's logs other bytes with the same meaning. Terms and indexes stay, so
- * other members notice nothing. Each segment is replaced atomically.
+ * Re-encodes the entries in the logs of a stopped node, for example to encrypt them. The new bytes
+ * must have the same meaning as the old ones. Terms and indexes stay, so other members notice
+ * nothing. Each segment is replaced atomically.
  */
 public final class LogRewrite {
   private static final int BUFFER_BYTES = 64 << 10;

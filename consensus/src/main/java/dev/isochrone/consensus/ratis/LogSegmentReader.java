@@ -73,7 +73,7 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
     return to.isPresent() ? to.getAsLong() : read().next() - 1;
   }
 
-  /** The name of the file while it is not shelved. */
+  /** The file's name without the prefix that a shelved segment has. */
   String ratisName() {
     String name = path.getFileName().toString();
     return name.substring(name.indexOf("log_"));
@@ -135,8 +135,9 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
   }
 
   /**
-   * Copies the segment without the entries after this index. Ratis may write to the segment
-   * meanwhile. Closed files are shared, because Ratis only deletes them.
+   * Copies the segment into a directory, without the entries after this index. Ratis may write to
+   * the segment meanwhile. A closed segment that is needed as a whole is hard-linked instead,
+   * because Ratis only deletes such files.
    */
   void copyUpTo(long last, Path directory) throws IOException {
     if (to.isPresent() && to.getAsLong() <= last) {

@@ -11,7 +11,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The old segments of a log, under names that Ratis ignores. Thread-safe.
+ * Hides the old segments of a log from Ratis, so that a start is fast. To <i>shelve</i> a segment
+ * is to rename it with a prefix that Ratis ignores, and to <i>restore</i> it is to rename it back.
+ * Thread-safe.
  *
  * <p>Ratis reads its whole log at a start, and the log of a large store has gigabytes, because it
  * reaches back to the last checkpoint. Only a recovery from that checkpoint needs the entries that
@@ -40,8 +42,9 @@ final class LogShelf {
   }
 
   /**
-   * The segments of the log under either name, oldest first. Omits shelved segments before a purged
-   * part; they stay until {@link #deleteBefore}.
+   * The segments of the log, shelved or not, oldest first. If Ratis has purged segments that
+   * followed the shelved ones, the shelved segments before that gap are omitted. Their files stay
+   * until {@link #deleteBefore}.
    *
    * @throws IOException also if a segment is missing
    */
@@ -92,8 +95,8 @@ final class LogShelf {
   }
 
   /**
-   * Shelves the segments before this index up to the last damaged one, so that Ratis reads none.
-   * Ratis must not be using the log.
+   * If a segment before this index is damaged, shelves it and all earlier segments, so that Ratis
+   * reads no damaged one. Ratis must not be using the log.
    */
   synchronized void shelveDamagedBefore(long index) throws IOException {
     for (LogSegmentReader segment : LogSegmentReader.find(directory, "")) {

@@ -46,7 +46,10 @@ final class LogShelves {
     });
   }
 
-  /** Leaves a log that earlier releases can read. Ratis must have closed it. */
+  /**
+   * Renames the group's shelved segments back, so that earlier releases can read the log. Ratis
+   * must have closed the log.
+   */
   void restore(GroupId id) {
     Shelved shelved = shelves.remove(id);
     try {

@@ -27,21 +27,21 @@ import org.jspecify.annotations.Nullable;
  * exactly which entries are on this member's disk. Ratis 3.3.1 does not ensure this:
  *
  * <ul>
- *   <li>It acknowledges repeated entries immediately, even if their first write has not reached the
- *       disk. This interceptor never reports more than was flushed.
- *   <li>After a reconnect, the leader no longer knows what it had sent, and answers to heartbeats
- *       contain no match index. It learned of these entries only with the next ones, so a leader
- *       that waits for them to commit before it appends more could block forever. This interceptor
- *       answers a heartbeat with the index of the heartbeat's previous entry, which implies all
- *       entries before it.
- *   <li>A leader that knows nothing about the member starts with its first entry. If that entry is
- *       purged, the leader asks the member to install a state. This interceptor reports what the
- *       member has, and the leader continues from there.
- *   <li>A leader asks each new member to install a state, even if its log has all entries. Then
- *       this interceptor reports that nothing is missing, and the member receives the entries.
- *   <li>During an install, a leader stops asking for it if the member reports a long log. This
- *       interceptor then reports only committed entries, because {@link AnnouncedMembers} needs the
- *       further requests.
+ * <li>It acknowledges repeated entries immediately, even if their first write has not reached the
+ * disk. This interceptor never reports more than was flushed.
+ * <li>After a reconnect, the leader no longer knows what it had sent, and answers to heartbeats
+ * contain no match index. The leader would learn that those entries have arrived only when it sends
+ * further ones. So a leader that waits for them to commit before it appends more could block
+ * forever. This interceptor answers a heartbeat with the index of the heartbeat's previous entry,
+ * which implies all entries before it.
+ * <li>A leader that knows nothing about the member starts with its first entry. If that entry is
+ * purged, the leader asks the member to install a state. This interceptor reports what the member
+ * has, and the leader continues from there.
+ * <li>A leader asks each new member to install a state, even if the leader's log has all entries.
+ * Then this interceptor reports that nothing is missing, and the member receives the entries.
+ * <li>During an install, a leader stops repeating its request to install if the member reports a
+ * long log. This interceptor then reports only committed entries, because {@link AnnouncedMembers}
+ * needs the further requests.
  * </ul>
  *
  * <p>Thread-safe.
@@ -101,6 +101,7 @@ final class MatchIndexGuard implements ServerInterceptor {
       Map<Long, AppendEntriesRequestProto> heartbeats) {
     AppendEntriesRequestProto heartbeat = heartbeats.remove(reply.getServerReply().getCallId());
     RaftServer.Division division = divisions.find(reply.getServerReply().getRaftGroupId());
+    // During an install, report only committed entries, so that the leader repeats its request.
     if (reply.getResult() == AppendResult.INCONSISTENCY
         && division != null
         && Divisions.machine(division).isInstalling()) {
@@ -116,7 +117,10 @@ final class MatchIndexGuard implements ServerInterceptor {
         : VoteCalls.asMessage(call, reply.toBuilder().setMatchIndex(flushed).build());
   }
 
-  /** Reports nothing to a leader that has been replaced since. */
+  /**
+   * The match index that an accepted heartbeat proves: the index of its previous entry. A leader
+   * that has been replaced since gets no match index.
+   */
   private static long provenMatchIndex(
       AppendEntriesRequestProto heartbeat, RaftServer.Division division) {
     return division.getInfo().getCurrentTerm() == heartbeat.getLeaderTerm()
@@ -124,7 +128,10 @@ final class MatchIndexGuard implements ServerInterceptor {
         : NOTHING;
   }
 
-  /** The answer that this member lacks no entries; null if it lacks some or can't tell. */
+  /**
+   * The answer to a request to install a state if this member needs none, because the leader's log
+   * has all entries that it lacks. Null if the member needs a state, or can't tell.
+   */
   private @Nullable InstallSnapshotReplyProto alreadyInstalledReply(
       InstallSnapshotRequestProto install) {
     RaftRpcRequestProto from = install.getServerRequest();
@@ -137,6 +144,7 @@ final class MatchIndexGuard implements ServerInterceptor {
     }
     TermIndexProto first = install.getNotification().getFirstAvailableTermIndex();
     long sharedIndex = sharedUpTo(division.getRaftLog(), first);
+    // A member that shares no entry needs a state, unless the leader has purged nothing.
     if (sharedIndex == NOTHING && first.getIndex() != RaftLog.LEAST_VALID_LOG_INDEX) {
       return null;
     }
@@ -163,14 +171,15 @@ final class MatchIndexGuard implements ServerInterceptor {
   }
 
   /**
-   * The request with the leader's first index raised by one.
+   * Returns the request with the leader's first index raised by one.
    *
    * <p>Suppose a member has all entries before the leader's first one, but not that entry itself.
    * Ratis then answers that nothing is missing. But the leader can't append an entry whose
-   * predecessor is purged, so it would repeat its request forever.
+   * predecessor is purged, so it would repeat its request forever. With the raised index, the
+   * member installs a state.
    *
-   * <p>The index is never below that of a running install. Ratis would refuse the request
-   * otherwise, and not take its members.
+   * <p>The index is also never below that of a running install. Otherwise Ratis would refuse the
+   * request, and would not take the members that it announces.
    */
   private ByteString withLaterFirstEntry(InstallSnapshotRequestProto install) {
     if (!install.hasNotification()) {

@@ -102,8 +102,8 @@ final class MemberChanges {
   }
 
   /**
-   * Ratis blocks the calling thread until the group's lock is free, and completes the future while
-   * it holds that lock.
+   * Submits the request and reports its outcome on the executor. Ratis blocks the calling thread
+   * until the group's lock is free, and completes the future while it holds that lock.
    */
   private CompletableFuture<Optional<String>> submitOnOtherThread(SetConfigurationRequest request) {
     CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
@@ -126,11 +126,12 @@ final class MemberChanges {
   }
 
   /**
-   * The members after the next step. One joins or one leaves, this member last.
+   * The members after the next step, in which one member joins or one leaves. This member leaves
+   * last.
    *
    * <p>Two steps at once would not be safe. While members change, Ratis 3.3.1 needs a majority of
-   * both sets, but a newly elected leader at once counts only the next set. Majorities of sets that
-   * differ in one member overlap all the same.
+   * both the old and the new set, but a newly elected leader at once counts only the new set. That
+   * is harmless if the sets differ in one member, because their majorities then always overlap.
    */
   static List<RaftPeer> step(List<RaftPeer> current, List<RaftPeer> target, RaftPeerId self) {
     List<RaftPeer> joining = without(target, current);

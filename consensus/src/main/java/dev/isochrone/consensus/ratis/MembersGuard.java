@@ -24,21 +24,29 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Keeps a follower from going back to a former list of members. If it were elected with that list,
- * it would undo committed changes. Ratis 3.3.1 keeps the members in a map beside the log, and that
- * map forgets:
+ * it would undo committed changes. A <i>change</i> here is a log entry that names the members.
+ * Ratis 3.3.1 keeps the changes in a map by index, beside the log, and that map forgets:
  *
  * <ul>
- *   <li>the changes in a request that also replaces entries of a former leader;
- *   <li>the changes that follow the entries of a repeated request;
- *   <li>the members that came with a state, if the leader named them at a later index;
- *   <li>all later changes, if a request to install a state is delayed, or from a deposed leader.
+ * <li>the changes in a request that also replaces entries of a former leader;
+ * <li>the changes that follow the entries of a repeated request;
+ * <li>the members that came with a state, if the leader named them at a later index;
+ * <li>all later changes, if a request to install a state is delayed, or from a deposed leader.
  * </ul>
+ *
+ * <p>For the first two cases, the guard refills the map from the log after the append. For the
+ * third, it moves the members to an index that no append can remove. For the fourth, it takes the
+ * members out of the request. It also tells {@link AnnouncedMembers} when announced members are on
+ * disk.
  *
  * <p>Must run inside {@link GroupGate}, and needs a Ratis that appends on the request's thread
  * ({@link RatisSettings}). Thread-safe.
  */
 final class MembersGuard implements ServerInterceptor {
-  /** The term in Ratis' file of members that are really those of a later index. */
+  /**
+   * The term that marks moved members in Ratis' file of members: they are stored at an earlier
+   * index than the one at which the leader named them.
+   */
   static final long MOVED = -1;
 
   private static final Method STATE = RatisInternals.method("RaftServerImpl", "getState");
@@ -97,8 +105,9 @@ final class MembersGuard implements ServerInterceptor {
   }
 
   /**
-   * Whether no committed entry waits to be applied. An older change would overwrite the announced
-   * members on disk. Commits what was heard, because Ratis may have refused that request.
+   * Whether no committed entry waits to be applied. A waiting entry could be an older change, which
+   * would overwrite the announced members on disk. The method first raises the commit index to the
+   * one heard from a leader, because Ratis may have refused the request that brought it.
    */
   private static boolean hasApplied(RaftServer.Division member, long heard) {
     RaftLog log = member.getRaftLog();
@@ -106,7 +115,10 @@ final class MembersGuard implements ServerInterceptor {
     return member.getInfo().getLastAppliedIndex() >= Math.max(heard, log.getLastCommittedIndex());
   }
 
-  /** Reads Ratis' file of members, because only the leader hears of a failure to write it. */
+  /**
+   * Whether these members are on disk. It reads Ratis' file of members, because Ratis reports a
+   * failure to write that file only to the leader.
+   */
   private static boolean hasStored(RaftServer.Division member, LogEntryProto members) {
     try {
       return LogProtoUtils.toRaftConfiguration(members)
@@ -130,7 +142,11 @@ final class MembersGuard implements ServerInterceptor {
     noteCommit(member, append);
   }
 
-  /** Ratis commits later, on another thread: possibly after an install has begun. */
+  /**
+   * Notes the request's commit index for {@code hasApplied}, if a change of members is not
+   * committed yet. Ratis itself commits later, on another thread, and possibly after an install has
+   * begun.
+   */
   private static void noteCommit(RaftServer.Division member, AppendEntriesRequestProto append) {
     RaftLog log = member.getRaftLog();
     RatisStateMachine<?> machine = Divisions.machine(member);
@@ -147,6 +163,7 @@ final class MembersGuard implements ServerInterceptor {
     }
   }
 
+  /** Lets Ratis process an append with entries, and restores the changes that it forgets. */
   private static void keepChanges(
       RaftServer.Division member, AppendEntriesRequestProto append, Runnable ratis) {
     try {
@@ -171,8 +188,10 @@ final class MembersGuard implements ServerInterceptor {
   }
 
   /**
-   * A request to install a state announces the leader's members, at an index that this log may
-   * lack. Moves them to the last committed entry, which no request removes.
+   * Protects the members that a request to install a state has announced. Ratis stores them at the
+   * leader's index, which this log may lack, and would forget them when an append begins at or
+   * before it. So this method moves them to the index of the last committed entry, which no request
+   * removes.
    */
   private static void keepAnnouncedMembers(RaftServer.Division member)
       throws IOException, ReflectiveOperationException {
@@ -180,6 +199,8 @@ final class MembersGuard implements ServerInterceptor {
       RaftLog log = member.getRaftLog();
       RaftConfiguration members = member.getRaftConf();
       long committed = log.getLastCommittedIndex();
+      // Nothing is moved if no entry is committed, if the members are committed or come from this
+      // log, if the committed entry is itself a change, or during an install.
       if (committed == RaftLog.INVALID_LOG_INDEX
           || members.getLogEntryIndex() <= committed
           || isChange(log, members.getLogEntryIndex())
@@ -226,6 +247,7 @@ final class MembersGuard implements ServerInterceptor {
             .toList();
   }
 
+  /** The index of the latest change in Ratis' map. */
   private static long lastKnownChange(RaftServer.Division member) {
     return member.getRaftConf().getLogEntryIndex();
   }

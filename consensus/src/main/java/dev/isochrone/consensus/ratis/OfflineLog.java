@@ -94,8 +94,9 @@ public final class OfflineLog {
   }
 
   /**
-   * How far the log may have reached: its {@link #end}, or any index of the member's term if damage
-   * hides the end. A torn end hides nothing, because a snapshot of a running disk can have one.
+   * How far the log may have reached before any damage. That is its {@link #end}, or the last
+   * possible index in the member's term if damage hides the end. A torn end counts as hiding
+   * nothing, because a snapshot of a running disk can have one.
    */
   public LogPosition reached() throws IOException {
     LogPosition end = end();
@@ -112,8 +113,9 @@ public final class OfflineLog {
   }
 
   /**
-   * Lets a member whose log was cut help to elect the member with the best log. Acknowledged
-   * entries that none of them has any more are lost then. The member may be running.
+   * Records an operator's consent that a member whose log was cut may help to elect the member with
+   * the best log. Acknowledged entries that no member has any more are then lost. The member may be
+   * running.
    *
    * @param without members that never return, and whose logs don't count
    * @return false if the log was not cut, or has caught up since

@@ -34,8 +34,9 @@ final class PeerProbe {
   private static final int SILENT_INTERVALS = 3;
 
   /**
-   * The same for a connection that has not answered yet. Opening one takes several round trips, and
-   * seconds on a busy machine. If it were replaced too early, it would never open.
+   * A connection that has never answered is replaced after this many intervals. Opening one takes
+   * several round trips, and seconds on a busy machine. If it were replaced too early, it would
+   * never open.
    */
   private static final int OPENING_INTERVALS = 10;
 
@@ -109,7 +110,8 @@ final class PeerProbe {
             .async()
             .readIndexAsync(question)
             .whenComplete((reply, error) -> {
-              // Ratis refuses with INTERNAL. Other errors come from this side.
+              // The other node refuses the question with INTERNAL, which counts as an answer. Other
+              // errors come from this side.
               if (error == null || Status.fromThrowable(error).getCode() == Status.Code.INTERNAL) {
                 connection.onAnswer();
               }
@@ -117,8 +119,8 @@ final class PeerProbe {
   }
 
   private void replace(RaftPeerId peer) {
-    // Ratis waits three seconds for the calls on the old connection, but not on an interrupted
-    // thread. Until they end, no entries are sent on the new one.
+    // Interrupt this thread, so that Ratis does not wait three seconds for the calls on the old
+    // connection. During that wait, no entries would be sent on the new connection.
     Thread.currentThread().interrupt();
     try {
       server

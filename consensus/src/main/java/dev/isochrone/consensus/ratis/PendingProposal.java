@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A proposal that has been submitted and has no outcome yet. Its failure is a refusal if it was not
- * passed to {@code onAppend}, and unknown otherwise. Therefore appending and giving up exclude each
- * other atomically.
+ * A proposal that has been submitted and has no outcome yet. If it fails before it was passed to
+ * {@code onAppend}, it is refused, and will never take effect. If it fails later, its outcome is
+ * unknown. An atomic stage ensures that a refused proposal is never appended.
  */
 final class PendingProposal<P extends Proposal> {
   private enum Stage {

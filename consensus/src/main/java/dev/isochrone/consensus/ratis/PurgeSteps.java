@@ -5,11 +5,11 @@ import java.util.Queue;
 
 /**
  * Divides a purge of the log into steps of about one segment. Ratis deletes segments on the thread
- * that writes the log, and a file system can need 3 ms for each. So the 32 segments between two
- * checkpoints would stop all writes for 100 ms.
+ * that writes the log, and a file system can need 3 ms for each. So deleting the 32 segments
+ * between two checkpoints at once would stop all writes for 100 ms.
  *
- * <p>It knows only the entries that were applied since the start; the first step covers all earlier
- * ones. Thread-safe.
+ * <p>The class counts the bytes of the entries that were applied since the start. It does not know
+ * the sizes of earlier entries, so the first step covers all of them. Thread-safe.
  */
 final class PurgeSteps {
   static final long STEP_BYTES = 8L << 20;

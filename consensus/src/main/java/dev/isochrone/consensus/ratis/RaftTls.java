@@ -23,13 +23,17 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a node's Raft connections. It ends those of revoked certificates in both directions: such
- * a member must neither send entries nor get them. Thread-safe.
+ * TLS of a node's Raft connections. It closes incoming and outgoing connections with a node whose
+ * certificate is revoked, because such a member must neither send entries nor get them.
+ * Thread-safe.
  */
 final class RaftTls {
   private final RatisConfig.Tls config;
 
-  /** Ratis does not show the connections that it opens, but each has an engine. */
+  /**
+   * The TLS engines of outgoing connections. They stand for the connections, which Ratis does not
+   * expose.
+   */
   @GuardedBy("this") private final Set<SSLEngine> outgoing = Collections.newSetFromMap(new WeakHashMap<>());
 
   RaftTls(RatisConfig.Tls config) {

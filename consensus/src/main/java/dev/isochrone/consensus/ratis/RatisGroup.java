@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Group} on a {@link RatisNode}. A dedicated thread appends proposals, because Ratis takes
- * locks for an append and can wait for the disk queue, while callers must not block.
+ * A {@link Group} on a {@link RatisNode}: this node's member of one Raft group, which Ratis calls a
+ * division. A dedicated thread appends proposals, because Ratis takes locks for an append and can
+ * wait for the disk queue, while callers must not block.
  */
 final class RatisGroup<P extends Proposal> implements Group<P> {
   private static final Logger LOG = LoggerFactory.getLogger(RatisGroup.class);
@@ -61,8 +62,9 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
   private static final int RECENT_ELECTIONS = 2;
 
   /**
-   * The same for leaders under load. Silent connections are replaced earlier, so such a leader can
-   * stay.
+   * A leader under load steps down if no majority has answered within this many election timeouts.
+   * Silent connections are replaced sooner than that, so a leader that has only lost its
+   * connections can stay.
    */
   private static final int RECENT_ELECTIONS_UNDER_LOAD = 4;
 

@@ -5,12 +5,13 @@ import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells whether a leader holds its lease. Ratis 3.3.1 keeps that to itself, so this class uses
+ * Tells whether a leader holds its lease. Ratis 3.3.1 does not expose that, so this class uses
  * reflection.
  *
- * <p>A read request would not do. Without a lease, Ratis confirms a read by heartbeats, and then
- * every later read until the commit index changes, without asking again ({@code
- * ReadIndexHeartbeats}). So an idle leader would confirm reads after another one was elected.
+ * <p>Sending Ratis a read request would not be a safe test. Without a lease, Ratis confirms a read
+ * by heartbeats. It then confirms every later read without asking again, until the commit index
+ * changes ({@code ReadIndexHeartbeats}). So an idle leader would confirm reads after another leader
+ * was elected.
  */
 final class RatisLease {
   private static final Method ROLE = RatisInternals.method("RaftServerImpl", "getRole");

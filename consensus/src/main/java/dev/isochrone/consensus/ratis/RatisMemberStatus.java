@@ -55,7 +55,10 @@ record RatisMemberStatus(RaftServer.Division division, Duration recentWindow) {
         : new MemberStatus.Disconnected();
   }
 
-  /** Whether this leader and the followers that answered recently are a majority. */
+  /**
+   * Whether this leader and the followers that answered recently are a majority. True if this
+   * member does not lead.
+   */
   boolean hasMajority() {
     RoleInfoProto role = division.getInfo().getRoleInfoProto();
     Set<MemberId> members =

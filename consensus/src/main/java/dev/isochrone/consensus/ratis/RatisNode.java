@@ -49,8 +49,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's Ratis server, which hosts the node's Raft groups. Thread-safe; {@link #join} and {@link
- * #close} block.
+ * A node's Ratis server, which hosts the node's Raft groups. The node joins each group with {@link
+ * #join}, and gets a {@link RatisGroup} for it.
+ *
+ * <p>Incoming messages pass a chain of guards, which correct faults of Ratis and restrict the votes
+ * of members that have lost entries. A timer does the upkeep that Ratis lacks, such as replacing
+ * dead connections.
+ *
+ * <p>Thread-safe; {@link #join} and {@link #close} block.
  */
 public final class RatisNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
@@ -97,6 +103,8 @@ public final class RatisNode implements AutoCloseable {
     EarlyElections elections =
         new EarlyElections(config.groups().electionTimeoutMin(), callExecutor);
     this.tls = config.tls().map(RaftTls::new);
+    // The order matters: the last guard sees a request first. So the guards before the gate in this
+    // list run under the gate's lock of the group.
     List<ServerInterceptor> guards =
         List.of(
             new MembersGuard(divisions),
@@ -202,8 +210,8 @@ public final class RatisNode implements AutoCloseable {
   }
 
   /**
-   * Prepares a new group that continues another one after this committed entry, before this node
-   * joins it. Idempotent.
+   * Creates the files of a new group that continues the former group after this committed entry, as
+   * when a shared log is divided. Call it before this node joins the new group. Idempotent.
    *
    * @throws IOException also if the former group purged its log meanwhile; repeat the call then
    */
@@ -212,8 +220,8 @@ public final class RatisNode implements AutoCloseable {
   }
 
   /**
-   * Prepares to join such a group without the entries of the former one. The member then helps to
-   * elect only a candidate that has entries. Idempotent.
+   * Replaces {@code found} on a node that lacks the entries of the former group. The member joins
+   * with an empty log, and helps to elect only a candidate that has entries. Idempotent.
    */
   public void noteMissedFounding(GroupId id) throws IOException {
     files(id).noteMissedFounding();
@@ -271,9 +279,11 @@ public final class RatisNode implements AutoCloseable {
   /**
    * Cuts a log that {@link #join} has refused because it is damaged, or begins after the state. The
    * member then gets the missing entries from a leader. Until then, it votes for no candidate that
-   * may lack them. Releases up to 0.2.0 ignore this rule, so the caller must lock them out first.
+   * may lack them. Releases up to 0.2.0 ignore this rule, so the caller must first ensure that they
+   * can't start on this disk.
    *
-   * @throws LogLostException if the votes are lost, or the state is and there is no other member
+   * @throws LogLostException if the votes are lost, or if the state is lost and the group has no
+   * other member
    */
   public void repair(GroupId id, List<Member> members, ReplicatedStateMachine<?> state)
       throws IOException {
@@ -296,9 +306,11 @@ public final class RatisNode implements AutoCloseable {
   }
 
   /**
-   * Prepares to {@link #join} with another member's state. Call it before the state is installed.
+   * Prepares to {@link #join} with another member's state, by taking over that member's list of
+   * members. Call it before the state is installed.
    *
-   * @param members the other one's {@link #storedMembers}; empty if its release sends none
+   * @param state the position of that state
+   * @param members the other member's {@link #storedMembers}; empty if its release sends none
    * @return false if the log contradicts the state, and needs a {@link #repair} instead
    */
   public boolean tryAdopt(GroupId id, LogPosition state, byte[] members) throws IOException {
@@ -363,17 +375,22 @@ public final class RatisNode implements AutoCloseable {
     groups.values().forEach(group -> group.ratisStateMachine().keepAtMost(kept));
   }
 
-  /** Synchronized, because the new group reads its segment size from the server's properties. */
+  /**
+   * Starts the member in Ratis. Synchronized, because the new group reads its segment size from the
+   * server's properties.
+   */
   private synchronized void add(RaftGroupId id, GroupFiles files, List<Member> founders)
       throws IOException {
     files.forgetFounders();
+    // A member that has once left takes its members only from its log. The founders could form a
+    // majority without the present members.
     List<Member> members = files.hasLeft() ? List.of() : founders;
     RaftGroup group = RaftGroup.valueOf(id, members.stream().map(RatisNode::peer).toList());
     RatisSettings.segmentSize(server.getProperties(), segmentSizes.assign(id));
     gate.close(id);
     try {
-      // No format flag: Ratis formats an empty directory by itself, and must never format another
-      // one.
+      // Don't ask Ratis to format the directory. It formats an empty one by itself, and must never
+      // format one that has files.
       perform(
           GroupManagementRequest.newAdd(
               administrator, server.getId(), calls.incrementAndGet(), group, /* format= */ false));

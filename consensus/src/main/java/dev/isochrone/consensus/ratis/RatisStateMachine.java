@@ -38,12 +38,13 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts Ratis' state machine callbacks to {@link ReplicatedStateMachine}. Contains no state of the
- * database.
+ * Adapts Ratis' state machine callbacks to {@link ReplicatedStateMachine}. It contains no state of
+ * the database. It also purges the log, and tracks the install of a state (Raft's snapshot) for the
+ * guards that correct Ratis.
  *
  * <p>Ratis calls from its updater thread (apply, readiness), under its server lock (append, loss of
- * leadership) and from its RPC threads (install). All calls to the state machine go through {@link
- * SerializedStateMachine}.
+ * leadership) and from its RPC threads (install). All calls to the state machine that must not
+ * overlap go through {@link SerializedStateMachine}.
  */
 final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   /**
@@ -85,7 +86,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
 
   private volatile @Nullable TermIndex runningInstall;
 
-  /** The request whose state is installed, but with which Ratis has not continued yet. */
+  /**
+   * The entry that the leader's request has named, from the moment at which the state is installed
+   * until Ratis continues with that state. Otherwise null.
+   */
   private volatile @Nullable TermIndex unfinishedInstall;
 
   RatisStateMachine(
@@ -101,7 +105,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     this.announcedMembers = announcedMembers;
   }
 
-  /** Lets the member start without the members that its log names. Call it before the start. */
+  /**
+   * Says whether the member has left the group and still lacks the entries that it deleted. It then
+   * starts without the members that its log names. Call it before the start.
+   */
   void setRejoining(boolean newValue) {
     isRejoining = newValue;
   }
@@ -202,9 +209,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * The last applied entry, which a leader of this term must have. Empty if that leader was
-   * deposed, an entry of its term was applied, or the group has not started. Never waits for the
-   * start, because that needs the gate which the caller holds.
+   * The last applied entry, if a leader of this term must have it too. {@link DivergenceGuard}
+   * compares it with that leader's log. Empty if that leader was deposed, an entry of its term was
+   * applied, or the group has not started. It never waits for the start, because the start needs
+   * the lock of {@link GroupGate}, which the caller holds.
    */
   Optional<LogPosition> appliedBefore(long leaderTerm) {
     TermIndex last = getLastAppliedTermIndex();
@@ -253,11 +261,16 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     appliedAtLastInterval = applied;
   }
 
+  /**
+   * Purges about one segment. The log keeps the entries from the last checkpoint on, and up to
+   * {@code keptEntriesMax} entries that another member has not committed yet.
+   */
   private void purgeStep(long applied) {
     try {
       RaftServer.Division self = getServer().join().getDivision(getGroupId());
       long notNeeded = Math.max(committedByAll(self) - 1, applied - keptEntriesMax);
-      // The checkpoint of an installed state is ahead until Ratis continues with it.
+      // Limit the purge to applied entries too, because the checkpoint of an installed state is
+      // ahead of them until Ratis continues with that state.
       long upTo = Math.min(Math.min(state.checkpointedUpTo().index(), applied) - 1, notNeeded);
       long step = purgeSteps.next(upTo);
       isPurging = step < upTo;
@@ -433,7 +446,8 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * Ratis dismisses only a candidate, which the leader or its own log does not count as a member.
+   * Whether Ratis has stopped this member because it is no longer in the group. Ratis does so only
+   * to a candidate, if the leader or the candidate's own log does not count it as a member.
    */
   private boolean isDismissed() {
     RaftServer.Division self = division;

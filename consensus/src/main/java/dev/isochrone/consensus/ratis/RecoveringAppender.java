@@ -27,7 +27,10 @@ class RecoveringAppender extends GrpcLogAppender {
 
   private static final Field UNSENT_ENTRIES = RatisInternals.field(LogAppenderBase.class, "buffer");
 
-  /** Also forgets the requests that await an answer. */
+  /**
+   * Ratis' method that sets the next index to send. It also forgets the requests that await an
+   * answer.
+   */
   private static final Method SEND_FROM =
       RatisInternals.method(GrpcLogAppender.class, "updateNextIndex", long.class);
 

@@ -14,7 +14,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
 /**
- * The bytes of a log segment: its sound entries, and what follows them. Pure.
+ * Parses the bytes of a log segment into its <i>sound</i> entries, which are complete and have the
+ * right checksum, and classifies what follows them. Pure.
  *
  * <p>After a header, Ratis writes each entry as length, message and CRC-32C into a file that it has
  * filled with zeros. So a sector that was never written is zeros, whereas damage can be anything.
@@ -26,7 +27,9 @@ final class SegmentContent {
   private static final int HEADER_BYTES = SegmentedRaftLogFormat.getHeaderLength();
   private static final int SUM_BYTES = 4;
 
-  /** Length, term, index and the length of the body, with their tags. */
+  /**
+   * The longest head of an entry: its length, and its term, index and body length with their tags.
+   */
   private static final int HEAD_BYTES_MAX = 33;
 
   /** What follows the sound entries. */
@@ -44,7 +47,10 @@ final class SegmentContent {
     DAMAGED
   }
 
-  /** An entry as its first bytes describe it: its message is from {@code begin} to {@code sum}. */
+  /**
+   * An entry as its first bytes describe it. Its message begins at the offset {@code begin}, and
+   * ends at {@code sum}, where its checksum begins.
+   */
   private record Frame(LogPosition position, int begin, long sum) {
     long end() {
       return sum + SUM_BYTES;
@@ -75,14 +81,20 @@ final class SegmentContent {
       frames.add(frame.get());
       at = (int) frame.get().end();
     }
+    // If only zeros follow, a closed segment must have all entries that its file name promises.
     if (zerosBefore(bytes.length) <= at) {
       rest = to.isEmpty() || to.getAsLong() + 1 == next() ? Rest.NONE : Rest.DAMAGED;
     } else {
-      // Ratis syncs the header before the first entry, and a segment before it closes it.
+      // Only an open segment with a whole header can have an interrupted write, because Ratis syncs
+      // the header before the first entry, and syncs a segment before it closes it.
       rest = header == HEADER_BYTES && to.isEmpty() ? classify(at) : Rest.DAMAGED;
     }
   }
 
+  /**
+   * Classifies the unsound entry that begins at this offset. It is incomplete if the file's last
+   * bytes other than zero end inside it, and torn if a sector of zeros begins inside it.
+   */
   private Rest classify(int start) {
     if (isInterrupted(start, zerosBefore(bytes.length), SUM_BYTES)) {
       return Rest.INCOMPLETE;
@@ -90,7 +102,11 @@ final class SegmentContent {
     return isInterrupted(start, firstHole(start), 1) ? Rest.TORN : Rest.DAMAGED;
   }
 
-  /** Whether the next entry is plausible up to the limit, and has this many bytes or more left. */
+  /**
+   * Whether the entry at {@code start} looks like a write that stopped at {@code limit}. Either its
+   * head is valid, and says that at least {@code missingBytes} of the entry lie beyond the limit.
+   * Or so few bytes precede the limit that the head itself may be incomplete.
+   */
   private boolean isInterrupted(int start, int limit, int missingBytes) {
     return frame(start, limit)
         .map(frame -> frame.end() - limit >= missingBytes)
@@ -110,7 +126,7 @@ final class SegmentContent {
     return at;
   }
 
-  /** Where the zeros begin that end here. */
+  /** The offset at which the run of zeros begins that ends at this offset. */
   private int zerosBefore(int end) {
     int at = end;
     while (at > 0 && bytes[at - 1] == 0) {

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * Chooses the segment size of each log. Ratis caches whole segments, so their size decides what a
- * log takes of the heap. An open log can't change its size; so one that is added later gets only
- * what the others have left. Thread-safe.
+ * Chooses the segment size of each log. Ratis caches whole segments, so their size decides how much
+ * heap a log takes. Each log gets an equal share of a budget. An open log can't change its size, so
+ * a log that is added later gets at most what the others have left. Thread-safe.
  */
 final class SegmentSizes {
   /** Each new segment costs syncs. */
@@ -22,7 +22,7 @@ final class SegmentSizes {
     this.bytesMax = bytesMax;
   }
 
-  /** Says how many logs are expected, and how large one segment of each may be together. */
+  /** Sets how many logs are expected, and the budget for the sum of their segment sizes. */
   synchronized void limit(int logs, long totalBytesMax) {
     this.logs = logs;
     this.totalBytesMax = totalBytesMax;

@@ -259,8 +259,8 @@ final class SerializedStateMachine<P extends Proposal> {
   private Optional<LogPosition> fetchAndInstall(MemberId leader, Preparation preparation) {
     synchronized (lock) {
       if (failure != null) {
-        // An install may have stopped half-way. The next start completes it with the fetched state,
-        // which another fetch could delete.
+        // After a failure, fetch nothing. An install may have stopped half-way. The next start
+        // completes it with the fetched state, which another fetch could delete.
         return Optional.empty();
       }
     }

@@ -129,8 +129,10 @@ public final class ThriftyGrpc implements RpcType {
     }
 
     /**
-     * Reads the commit index before Ratis reads the members, so that they cover it. After a start,
-     * the state can be ahead of the commit index, which may not advance without this follower.
+     * Adds to the request how many committed entries its list of members covers. The commit index
+     * is read before Ratis reads the members, so that the list is at least that recent. The durable
+     * position counts as committed too: after a start, the state can be ahead of the commit index,
+     * which may not advance without this follower.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
@@ -141,7 +143,8 @@ public final class ThriftyGrpc implements RpcType {
     }
 
     /**
-     * Ratis also calls this for each answer and each commit, which usually leave nothing to send.
+     * Wakes the appender only if it has work. Ratis also calls this for each answer and each
+     * commit, which usually leave nothing to send.
      */
     @Override
     public void notifyLogAppender() {
@@ -159,12 +162,14 @@ public final class ThriftyGrpc implements RpcType {
     }
 
     /**
-     * Called by the appender's thread after each request, without locks. It pauses here, because
-     * each new entry would end the wait that follows.
+     * Pauses if the commits do not need this follower. Ratis calls this on the appender's thread
+     * after each request, without locks. Returning a longer wait would not do, because each new
+     * entry ends that wait.
      */
     @Override
     public long getWaitTimeMs() {
-      // In this order, the follower's own answer can't make it look behind.
+      // Read the commit index before the match index. In the other order, the follower's own answer
+      // could raise the commit index in between, and make the follower look behind.
       long commitIndex = getRaftLog().getLastCommittedIndex();
       if (pauses.tryBegin(commitIndex, getFollower().getMatchIndex())) {
         LockSupport.parkNanos(PAUSE.toNanos());

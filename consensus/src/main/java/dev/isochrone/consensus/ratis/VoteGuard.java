@@ -33,19 +33,21 @@ import org.apache.ratis.util.LifeCycle;
  * them:
  *
  * <ul>
- *   <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So the answer
- *       does not say that the log is empty; lost disks are refused before they join a group.
- *   <li>A member does not vote if its own log lacks the entry that admitted it or the candidate.
- *       This guard then votes for it by Raft's rules, which don't consult the voter's members.
- *   <li>A member that restarts while it is being admitted does not stand for election, although it
- *       may have the only log that the others can elect. This guard lets it.
+ * <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So this guard
+ * removes from the answer that the log is empty. That is safe, because lost disks are refused
+ * before they join a group.
+ * <li>A member does not vote if its own log lacks the entry that admitted it or the candidate. This
+ * guard then votes in its place by Raft's rules, which don't consult the voter's list of members.
+ * <li>A member that restarts while it is being admitted does not stand for election, although it
+ * may have the only log that the others can elect. This guard lets it stand.
  * </ul>
  *
  * <p>A member that has left the group and deleted its log votes only for a log with the deleted
  * entries, and does not stand for election without them. Otherwise it could help to elect a leader
  * that lacks entries which it once acknowledged.
  *
- * <p>Must run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
+ * <p>Ratis keeps a member in the state STARTING until the group has admitted it. This guard must
+ * run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
  */
 final class VoteGuard implements ServerInterceptor {
   private static final Method STATE = RatisInternals.method("RaftServerImpl", "getState");
@@ -74,9 +76,12 @@ final class VoteGuard implements ServerInterceptor {
   private final Map<RaftGroupId, Voter> voters = new ConcurrentHashMap<>();
 
   /**
-   * @param deleted where the log ended that it deleted when it once left the group. Until the group
-   *     has accepted it again, a former member with less could ask for its vote. The index is
-   *     {@link #ENDLESS} if only the term is known
+   * This node's member of one group.
+   *
+   * @param deleted the last entry of the log that the member deleted when it left the group; the
+   * start of the log if it misses no such entries. It matters until the group has accepted the
+   * member again, because a former member with a shorter log could ask for its vote. The index is
+   * {@link #ENDLESS} if only the term is known
    */
   private record Voter(RaftServer.Division self, GroupFiles files, TermIndex deleted) {
     static Voter of(RaftServer.Division self, GroupFiles files) throws IOException {
@@ -84,7 +89,11 @@ final class VoteGuard implements ServerInterceptor {
       return new Voter(self, files, TermIndex.valueOf(deleted.term(), deleted.index()));
     }
 
-    /** Notes durably that the deleted entries are back, or where they end at the latest. */
+    /**
+     * Updates {@code deleted} durably when a leader's request arrives. It is cleared once the log
+     * has the deleted entries again. If only its term is known, it becomes the commit index of the
+     * leader that admits the member.
+     */
     Voter learnFrom(AppendEntriesRequestProto append)
         throws IOException, ReflectiveOperationException {
       if (deleted.getIndex() == LogPosition.START.index()) {
@@ -95,7 +104,8 @@ final class VoteGuard implements ServerInterceptor {
       } else if (deleted.getIndex() == ENDLESS
           && append.getInitializing()
           && append.getLeaderTerm() >= deleted.getTerm()) {
-        // This leader is about to admit the member, so it has committed the member's removal.
+        // This leader is about to admit the member, so it has committed the member's removal. Its
+        // commit index thus covers every entry that was committed with the member's help.
         for (CommitInfoProto commit : append.getCommitInfosList()) {
           if (commit.getServer().getId().equals(append.getServerRequest().getRequestorId())) {
             files.noteDeletedUpTo(new LogPosition(append.getLeaderTerm(), commit.getCommitIndex()));
@@ -106,12 +116,17 @@ final class VoteGuard implements ServerInterceptor {
       return this;
     }
 
+    /** Whether the log goes beyond the end of the deleted one. */
     private boolean hasDeletedEntries() throws ReflectiveOperationException {
       return LAST_ENTRY.invoke(STATE.invoke(self)) instanceof TermIndex last
           && last.compareTo(deleted) > 0;
     }
 
-    /** Whether Ratis would refuse the candidate only because of the members that it knows. */
+    /**
+     * Whether Ratis would refuse the candidate only because of the members that it knows. Either
+     * this member is not admitted yet, and the candidate's log (which ends at {@code offered}) has
+     * the deleted entries. Or this member runs, but knows neither the candidate nor a leader.
+     */
     boolean lacksMembersFor(RaftPeerId candidate, TermIndex offered) {
       LifeCycle.State state = self.getInfo().getLifeCycleState();
       return state == LifeCycle.State.STARTING
@@ -121,7 +136,11 @@ final class VoteGuard implements ServerInterceptor {
               && self.getInfo().getLeaderId() == null;
     }
 
-    /** Makes it a full member if its log admits it, and that is not a former admission. */
+    /**
+     * Undoes {@code hideMembers}. Then makes a member that is still STARTING a follower, if its log
+     * admits it. The log must go beyond the deleted one, or the entry could be from a former
+     * admission.
+     */
     void resumeAdmission() throws ReflectiveOperationException {
       synchronized (self) {
         FORGET_MEMBERS_FROM.invoke(STATE.invoke(self), ENDLESS);
@@ -165,8 +184,9 @@ final class VoteGuard implements ServerInterceptor {
   }
 
   /**
-   * Lets a group that is starting have no members until {@link #add}. Ratis would start a full
-   * member if the log names it, even if the log is only replayed up to a former membership.
+   * Hides the members of a group that is starting, until {@link #add}. It gives Ratis an empty list
+   * at an index that is later than any entry. Otherwise Ratis would start a full member if the log
+   * names it, even if the log is only replayed up to a former membership.
    */
   static void hideMembers(RaftServer.Division self) throws IOException {
     LogEntryProto none =
@@ -181,7 +201,10 @@ final class VoteGuard implements ServerInterceptor {
     }
   }
 
-  /** Guards a group that has started, and so knows its term and vote. No leader has reached it. */
+  /**
+   * Begins to guard a group. The group must have started, so that it knows its term and vote, and
+   * no leader may have reached it yet.
+   */
   void add(RaftGroupId group, RaftServer.Division self, GroupFiles files) throws IOException {
     Voter voter = Voter.of(self, files);
     try {
@@ -222,7 +245,10 @@ final class VoteGuard implements ServerInterceptor {
     };
   }
 
-  /** Atomic with {@link #remove}, after which the files may be deleted. */
+  /**
+   * Lets the voter learn from a leader's request. This is atomic with {@link #remove}, after which
+   * the files may be deleted.
+   */
   private void onAppend(AppendEntriesRequestProto append) {
     voters.computeIfPresent(
         RaftGroupId.valueOf(append.getServerRequest().getRaftGroupId().getId()),
@@ -245,7 +271,7 @@ final class VoteGuard implements ServerInterceptor {
     }
     RequestVoteReplyProto.Builder reply =
         VoteCalls.reply(request, voter.self().getInfo().getCurrentTerm(), /* isGranted= */ true);
-    // A candidate whose log was cut relies on it.
+    // Say where this log ends, because a candidate whose log was cut relies on that.
     if (LAST_ENTRY.invoke(STATE.invoke(voter.self())) instanceof TermIndex last) {
       reply.setLastEntry(last.toProto());
     }

@@ -10,8 +10,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The proposals of several state machines as one log entry; at most one of each. If several of them
- * propose one object in turn, the entry has its bytes once.
+ * The proposals of several state machines as one log entry, with at most one proposal of each state
+ * machine. If consecutive parts have the very same proposal object, the entry has its bytes only
+ * once.
+ *
+ * <p>An entry can instead say that some state machines leave the log. It then has no parts.
  */
 public final class SharedEntry implements Proposal {
   private final List<Part<?>> parts;

@@ -12,11 +12,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Encodes the entries of a shared log. An entry has one section for each state machine that takes
- * part in it, or a single one with the numbers of those that leave.
+ * Encodes the entries of a shared log. An entry is a format byte and a sequence of sections, each
+ * with a number, a length and its content. It has one section for each state machine that takes
+ * part in it. Or it has a single section with the numbers of the state machines that leave the log.
  *
- * <p>An entry of another format belongs to the log's first partition, unless that one is forked.
- * The next log of those that leave begins after their last position, with a greater term.
+ * <p>An entry without the format byte is <i>plain</i>. It belongs to the log's first partition,
+ * unless that partition began as the child of a split. State machines that leave continue in
+ * another log, which begins after their last position, with a greater term.
  */
 public final class SharedEntryCodec {
   /** No entry of a log with a single partition begins with this byte. */
@@ -30,7 +32,7 @@ public final class SharedEntryCodec {
   /** A section's number and length. */
   static final int SECTION_HEADER_BYTES = 2 + 4;
 
-  /** The length of a section that has the content of the section before it. */
+  /** Stands in place of the length if a section has the same content as the section before it. */
   private static final int REPEAT = -1;
 
   /** How much larger an entry with a single section is than this section. */

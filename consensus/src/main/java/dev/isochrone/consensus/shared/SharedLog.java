@@ -31,19 +31,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Raft group for several state machines. While two entries are in flight, the proposals of all
- * state machines wait and then share the next entry. First {@link #add} all state machines, then
- * {@link #start} the log.
+ * One Raft group for several state machines, such as the partitions on the same nodes. While two
+ * entries are in flight, the proposals of all state machines wait and then share the next entry, in
+ * which each has a section. First {@link #add} all state machines, then {@link #start} the log. In
+ * this class, a "member" is one of these state machines, with a number that identifies it.
  *
  * <p>The log can be purged only up to the lowest checkpoint of its state machines, so each must
  * propose something from time to time, even if it has nothing to do.
  *
- * <p>A <b>fork</b> is a state machine that gets its first state from another one, when that applies
- * an entry. Until then it is <b>unborn</b>: it proposes nothing, and skips its entries. So it can
- * be added while the log runs.
+ * <p>A <b>fork</b> is a state machine that gets its first state from another one, when that one
+ * applies an entry. The child of a split is a fork. Until it has that state, it is <b>unborn</b>:
+ * it proposes nothing, and skips its entries. So it can be added while the log runs.
  *
- * <p>The <b>founder</b> has the log's number, and is no fork. While it is alone, its entries have
- * no sections, as in earlier releases.
+ * <p>The <b>founder</b> is the state machine that has the log's number and is no fork. While it is
+ * alone, its entries are <b>plain</b>: they have no sections, as in earlier releases.
  *
  * <p>Thread-safe, except for {@code add} and {@code start}.
  */
@@ -77,7 +78,11 @@ public final class SharedLog {
       return parts.stream().map(part -> part.member().number()).toList();
     }
 
-    /** The sections of one proposal get the same time, so no other section may come between. */
+    /**
+     * Whether this proposal may come next in an entry with these parts. All sections of one
+     * proposal object get the same time, so no other section may come between them. If the entry
+     * already has the object, it must therefore be the last one.
+     */
     @SuppressWarnings("ReferenceEquality")
     boolean mayFollow(List<SharedEntry.Part<?>> earlier) {
       SharedEntry.Part<?> first = parts.get(0);
@@ -184,7 +189,7 @@ public final class SharedLog {
   }
 
   /**
-   * Takes state machines over that have left another log, before this one starts.
+   * Takes over state machines that have left another log. Call it before this log starts.
    *
    * @param from the other log, which must have applied the entry with which they left
    */
@@ -202,8 +207,8 @@ public final class SharedLog {
   }
 
   /**
-   * Lets state machines leave the log, if this member leads it. They serve nothing from now on,
-   * unless that fails. Completes with the outcome.
+   * Proposes an entry with which these state machines leave the log, if this node leads it. They
+   * serve nothing from now on, unless the proposal fails. Completes with the proposal's outcome.
    */
   public CompletableFuture<ProposeOutcome> leave(NavigableSet<Integer> numbers) {
     SharedEntry entry = new SharedEntry(number, numbers);
@@ -227,7 +232,8 @@ public final class SharedLog {
         .left()
         .thenApply(outcome -> {
           if (!(outcome instanceof ProposeOutcome.Applied)) {
-            // Without effect as long as another member leads: the next leader knows it.
+            // The entry may still be committed. Clearing the mark is safe all the same: it has no
+            // effect while another node leads, and the next leader knows whether they have left.
             leaving.forEach(member -> member.setLeaving(false));
           }
           return outcome;
@@ -253,7 +259,10 @@ public final class SharedLog {
     }
   }
 
-  /** Has a limit, because the caller can have a lock that a failed start needs. */
+  /**
+   * Waits until the log has started. The wait has a limit, because the caller can hold a lock that
+   * a failed start needs.
+   */
   private void awaitStart() {
     try {
       var _ = started.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -364,6 +373,8 @@ public final class SharedLog {
       } else {
         later.add(next);
       }
+      // Postponed proposals count as seen too, so that no later proposal of the same state machine
+      // overtakes them.
       seen.addAll(next.numbers());
     }
     waiting.addAll(later);

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * One state machine of a {@link SharedLog}, and the {@link Group} through which that state machine
  * uses the log. A member can leave its log and continue in another log.
  *
+ * <p>A <i>fork</i>, such as the child of a split, gets its first state when another state machine
+ * of the log applies an entry. That entry is its <i>birth</i>, and until then it is <i>unborn</i>.
+ *
  * <pre>
  *   state     proposes and confirms   entered by
  *   unborn    confirms only           the constructor, for a fork without a state
@@ -88,7 +91,9 @@ final class SharedMember<P extends Proposal> implements Group<P> {
   }
 
   /**
-   * A fork that has missed its birth needs the entries after the state that it is going to fetch.
+   * How far this member lets the log be purged; empty if it sets no limit. The limit is its
+   * checkpoint. For an unborn fork it is the first skipped entry: such a fork has missed its birth,
+   * and needs the entries after the state that it is going to fetch.
    */
   Optional<LogPosition> purgeableUpTo() {
     return isUnborn ? firstSkipped : Optional.of(state.checkpointedUpTo());
@@ -122,8 +127,9 @@ final class SharedMember<P extends Proposal> implements Group<P> {
   }
 
   /**
-   * Sets whether this member leaves the log. The leader must know before the followers do: they may
-   * elect the leader of the next log while the present leader still applies.
+   * Sets whether this member is about to leave the log, and so stops serving. The leader must stop
+   * before the followers learn of the leaving, because they may elect the leader of the next log
+   * while the present leader still applies.
    */
   void setLeaving(boolean leaving) {
     isLeaving = leaving;
@@ -172,7 +178,9 @@ final class SharedMember<P extends Proposal> implements Group<P> {
   }
 
   /**
-   * Ends an entry, whose sections all are applied.
+   * Called after all sections of an entry are applied. An unborn fork that has got its state from
+   * this entry is born here. A member that was born earlier learns how many bytes of the entry were
+   * for others.
    *
    * @param ledTerm the term in which this node leads the log; 0 if it does not
    */

@@ -16,7 +16,11 @@ import java.util.TreeMap;
  * lowest of them: the log continues there, and state machines that are further skip what they have.
  */
 final class SharedState implements StateSource {
-  /** Descending, so that a crash leaves no fork unborn whose parent has passed its birth. */
+  /**
+   * The states by number, in descending order. A fork, such as the child of a split, is thus
+   * installed before its parent. Otherwise a crash could leave the fork without a state, although
+   * its parent has passed the entry that would give it one.
+   */
   private final SortedMap<Integer, StateSource> parts = new TreeMap<>(Comparator.reverseOrder());
 
   private SharedState() {}
@@ -33,6 +37,7 @@ final class SharedState implements StateSource {
     try {
       for (SharedMember<?> member : members) {
         StateSource part = getter.get(member);
+        // An empty state of a fork that waits for its first state is left out.
         if (member.isUnborn() && part.position().equals(LogPosition.START)) {
           try (part) {
             part.discard(); // The parent's state is older, so the log has the birth.

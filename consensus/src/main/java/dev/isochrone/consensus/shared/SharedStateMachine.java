@@ -18,7 +18,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each section of a shared entry to its state machine. */
+/**
+ * The state machine that Raft drives for a {@link SharedLog}. It passes each section of an entry to
+ * the state machine (the member) that the section's number names, and combines the members'
+ * positions and states.
+ */
 final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   private static final int NO_MEMBER = -1;
 
@@ -70,7 +74,11 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     });
   }
 
-  /** In a log without a founder, plain entries are those of the log that it was divided from. */
+  /**
+   * Splits an entry into sections. A plain entry, which has none, belongs to the founder: the
+   * member that has the log's number and did not come from a split. If there is no founder, plain
+   * entries were copied from the log that this one was divided from, and belong to no member.
+   */
   private List<SharedEntryCodec.Section> decode(ByteBuffer entry) {
     if (SharedEntryCodec.isShared(entry)) {
       return SharedEntryCodec.decode(entry);
@@ -81,7 +89,10 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
             (first != null && first.isFounderOf(log)) ? log : NO_MEMBER, entry));
   }
 
-  /** The next log contains this entry, too. There, the state machines have left another one. */
+  /**
+   * Applies an entry with which state machines leave a log. Their next log has a copy of this entry
+   * too. They don't leave there, because the entry names another log, and only note its position.
+   */
   private void leave(LogPosition position, SharedEntryCodec.Leaving leaving) {
     NavigableSet<Integer> numbers = new TreeSet<>(leaving.numbers());
     numbers.retainAll(members.keySet());
@@ -113,7 +124,10 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     decode(entry).stream().filter(SharedEntryCodec.Section::isEntry).forEach(this::skip);
   }
 
-  /** Tells any one of the state machines, because the section's own may have left. */
+  /**
+   * Reports a skipped section to an arbitrary state machine, because the one that it belongs to may
+   * have left.
+   */
   private void skip(SharedEntryCodec.Section section) {
     all().stream().findFirst().ifPresent(member -> member.state().onSkipped(section.bytes()));
   }

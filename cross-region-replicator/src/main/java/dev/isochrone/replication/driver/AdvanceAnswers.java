@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Joins the answers of partitions to a list of advances. One thread names the expected answers; any
- * may bring them.
+ * Joins the answers of many partitions to a list of advances, into one answer for each advance. One
+ * thread names the expected answers; any thread may deliver them.
  */
 public final class AdvanceAnswers {
   private final List<Outcome<Inbox.Applied>> joined;

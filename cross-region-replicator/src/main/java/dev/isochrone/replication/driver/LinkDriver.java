@@ -62,7 +62,10 @@ final class LinkDriver {
   private boolean paused;
   private LinkTransport.@Nullable Stream stream;
 
-  /** The sender's merges when the stream's history was checked. */
+  /**
+   * The partitions that had merged into the sender when the stream's history was checked. A later
+   * merge ends the stream, so that the history is checked again.
+   */
   private MergedPartitions mergedAtCheck = MergedPartitions.NONE;
 
   private long session;
@@ -178,7 +181,10 @@ final class LinkDriver {
     }
   }
 
-  /** An earlier timer is enough, because its poll sets the next one. */
+  /**
+   * Schedules a poll for this time, unless an earlier timer is set. The poll of that timer sets the
+   * next one.
+   */
   private void wakeAt(long dueNanos) {
     if (timersNanos.isEmpty() || dueNanos - timersNanos.getFirst() < 0) {
       timersNanos.addFirst(dueNanos);
@@ -203,8 +209,8 @@ final class LinkDriver {
     }
     if (outboxAdvanced.getAndSet(false)) {
       handle(new SenderEvent.OutboxAdvanced(outbox.announced(), settled.getAsLong()));
-      // If the peer needs a copy after a merge, nothing is announced, so no batch would end the
-      // stream.
+      // End the stream if a partition has merged into this one. Sending a batch checks that too.
+      // But if the peer needs a copy after the merge, nothing is announced, and no batch is sent.
       if (sender.phase() == LinkSender.Phase.STREAMING
           && !outbox.current(source.source()).merged().equals(mergedAtCheck)) {
         handle(new SenderEvent.Broken(session, MERGED));

@@ -78,7 +78,7 @@ public final class LinkSet implements AutoCloseable {
     drivers.forEach(LinkDriver::stop);
   }
 
-  /** Stops all links and waits up to 5 seconds for each to leave its outbox. */
+  /** Stops all links, and waits up to 5 seconds for each until it no longer reads its outbox. */
   @Override
   public void close() {
     stop();

@@ -29,10 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link RegionReceiver} of each link that ends at this node, and joins the advances of
- * all links of one origin into one delivery. Such a delivery reaches every partition, so the next
- * one waits for its answer, and for a pause that grows with their number. Thread-safe: only the
- * loop uses the state.
+ * Takes the changes that arrive at this node from other regions to the partitions of this region.
+ * It runs a {@link RegionReceiver} for each link, which decides what to deliver: <i>parts</i> for
+ * the partitions that have rows in a batch, and an {@link Advance} that moves the cursors of all
+ * other partitions.
+ *
+ * <p>Parts are delivered at once. The advances of all links of one origin are joined into one
+ * delivery. Such a delivery reaches every partition, so the next one waits for its answer, and for
+ * a pause that grows with the number of partitions. Thread-safe: only the loop uses the state.
  */
 public final class RegionInbox {
   private static final Logger LOG = LoggerFactory.getLogger(RegionInbox.class);
@@ -156,7 +160,8 @@ public final class RegionInbox {
     boolean isPausing;
 
     /**
-     * Sends after the loop's queued tasks, so that links which change together advance together.
+     * Notes that a link may have something to send. The sending follows the loop's queued tasks, so
+     * that links which change together share one delivery of advances.
      */
     void onChange(Link link) {
       if (changed.add(link) && changed.size() == 1) {

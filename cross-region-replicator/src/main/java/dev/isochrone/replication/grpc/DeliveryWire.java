@@ -135,11 +135,13 @@ final class DeliveryWire {
   }
 
   /**
-   * A refusal of all that concerns the partitions refuses the call, so that the caller looks for
-   * the leader.
+   * Builds the answer from the result of each advance. If all advances that concern the partitions
+   * got the same refusal, the whole call is refused with it, so that the caller looks for the
+   * leader.
    */
   static Outcome<AdvanceAnswer> toAnswer(List<Outcome<Inbox.Applied>> results) {
     Set<Outcome<Inbox.Applied>> distinct = new HashSet<>(results);
+    // A neutral result belongs to an advance that concerned none of the partitions.
     distinct.remove(Outcome.done(Inbox.Applied.NEUTRAL));
     if (distinct.size() == 1
         && distinct.iterator().next() instanceof Outcome.Refused<Inbox.Applied> only) {

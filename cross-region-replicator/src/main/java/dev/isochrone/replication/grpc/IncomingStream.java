@@ -36,14 +36,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incoming stream, with one link or with bundles of many. gRPC's threads bring messages of the
- * sender, and the inbox brings results of proposals. Both post events to {@code syncContext}, which
- * runs them one at a time on one of these threads, without blocking the other. Slow work, such as
- * decoding, happens before on gRPC's thread.
+ * One incoming gRPC stream. It carries either one link, or many links whose messages travel
+ * together in <i>bundles</i>. Each link has its own {@link LinkReceiver}.
+ *
+ * <p>gRPC's threads bring messages of the sender, and the inbox brings results of proposals. Both
+ * post events to {@code syncContext}, which runs them one at a time on one of these threads,
+ * without blocking the other. Slow work, such as decoding, happens before that on gRPC's thread.
  *
  * <p>The next message is requested after the previous one was handled. So at most one message waits
- * here, and credits limit the number of proposals. While the proposals of all streams are too
- * large, a stream that has one requests no further message; so each stream still advances.
+ * here, and credits limit the number of proposals. All streams share a budget of bytes for their
+ * proposals. While it is used up, a stream with an open proposal requests no further message. A
+ * stream without one still does, so that each stream advances.
  */
 final class IncomingStream implements StreamObserver<FromSender> {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingStream.class);
@@ -153,7 +156,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
     return link -> link.step(event);
   }
 
-  /** Empty if the link has ended while the message was under way. */
+  /**
+   * The link that a message is for. A hello creates it, as does any message of a stream without
+   * bundles. Empty if the link has ended while the message was under way.
+   */
   private Optional<Link> findLink(FromSender message) {
     if (links.size() >= LINKS_MAX) {
       end(Status.RESOURCE_EXHAUSTED.withDescription("the stream has too many links"));

@@ -38,7 +38,10 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
    */
   private static final int BUNDLE_BYTES = 256 << 10;
 
-  /** A link with smaller batches does not wait for those with backlogs; its credits limit it. */
+  /**
+   * Sending a batch below this size never blocks a link, even if links with backlogs have filled
+   * the stream's buffer. Only its credits limit such a link.
+   */
   private static final int SMALL_BATCH_BYTES = 4 << 10;
 
   /** What the streams to one region share. */
@@ -115,7 +118,10 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
     links.values().forEach(link -> link.post(new SenderEvent.Broken(link.hello.session(), why)));
   }
 
-  /** The link sends before the next one is unblocked, because the loop keeps the order of tasks. */
+  /**
+   * Unblocks the waiting links one at a time, while the buffer has room. Each link sends before the
+   * next one is unblocked, because the loop keeps the order of tasks.
+   */
   private void unblockNext() {
     if (!blocked.isEmpty() && call != null && call.isReady()) {
       Link link = blocked.iterator().next();

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the server of a peer region for the next link: the named leader if there is one, else the
- * last server, or the one after it if a link has ended there. Links that end together therefore
+ * Chooses the server of a peer region for the next link. If a refusal has named a leader, that is
+ * chosen. Otherwise links stay with the present server until a link ends there, and then go to the
+ * next one in the list. Only the first link that ends moves the choice, so links that end together
  * meet at the next server. Not thread-safe.
  */
 final class PeerServerSelector {

@@ -79,7 +79,10 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
         .thenApply(outcome -> outcome.flatMap(DeliveryWire::fromProto));
   }
 
-  /** Makes one call, to the leader of the first partition. It needs {@code BUNDLED_LINKS}. */
+  /**
+   * Makes one call, to the leader of the first partition. The cluster must have the format feature
+   * {@code BUNDLED_LINKS}.
+   */
   @Override
   public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
       List<Integer> partitions, List<Advance> advances) {

@@ -57,7 +57,8 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       PartitionDelivery localPartitions) {}
 
   /**
-   * Units of work. The links of a bundle wake the inbox once, and their answers share a message.
+   * Groups work into units, such as the handling of one received message. So the links whose
+   * messages arrive together wake the inbox only once, and their answers share a message.
    *
    * @param run runs a unit
    * @param defer runs a task at the end of the thread's unit, or at once if there is none
@@ -71,8 +72,8 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
    * Creates the service of a region whose layout can change.
    *
    * @param receivers called for each stream and each delivery
-   * @param pendingBytesMax with this much received and not applied, each stream waits for its own
-   *     batches
+   * @param pendingBytesMax once this many bytes are received and not applied, a stream reads on
+   * only after its own batches are applied
    */
   public ReplicationService(
       LinkTarget target,

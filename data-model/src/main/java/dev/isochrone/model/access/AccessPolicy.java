@@ -44,7 +44,7 @@ public record AccessPolicy(
     return grants.stream().filter(grant -> caller.is(grant.holder())).toList();
   }
 
-  /** The same with further grants, which only a node knows. */
+  /** A copy with further grants, which only a node knows. */
   public AccessPolicy plus(List<Grant> others) {
     if (others.isEmpty()) {
       return this;
@@ -71,6 +71,10 @@ public record AccessPolicy(
     return holder.kind() == Principal.Kind.LOCAL && roles.contains(holder.name());
   }
 
+  /**
+   * The built-in roles that a grant gives: its own role, or those that its role of the cluster
+   * holds.
+   */
   private Stream<Right> expand(Grant grant) {
     Optional<BuiltInRole> builtIn = BuiltInRole.named(grant.role());
     if (builtIn.isPresent()) {

@@ -8,11 +8,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The limits of a grant. A request must meet all of them. An empty set is no limit.
+ * The limits of a grant. A request must meet all of them. An empty set is no limit. For example,
+ * {@code writer on orders where home in eu-west} limits the tables and the homes.
  *
- * @param homes regions that include the home of every row of the request
- * @param domains residency domains that include the table's
- * @param callers regions that include the caller's
+ * @param homes the home of every row of the request must be one of these regions
+ * @param domains the table's residency domain must be one of these
+ * @param callers the caller's region must be one of these
  */
 public record Conditions(
     TablePattern tables,
@@ -35,13 +36,17 @@ public record Conditions(
     return callers.isEmpty() || (region.isPresent() && callers.contains(region.get().name()));
   }
 
-  /** Whether the grant concerns the target's table, although maybe not all of its rows. */
+  /**
+   * Whether the grant concerns the target's table, although maybe not all of its rows. A grant with
+   * a limit on homes never covers the cluster.
+   */
   boolean coversTable(Target target) {
     return namesTable(target)
         && coversResidency(target)
         && (target.table().isPresent() || homes.isEmpty());
   }
 
+  /** Whether the grant's pattern matches the target's table. Only {@code *} matches the cluster. */
   boolean namesTable(Target target) {
     return target.table().isEmpty() ? tables.isAll() : tables.matches(target.table().get());
   }
@@ -55,6 +60,10 @@ public record Conditions(
     return homes.isEmpty() || homes.contains(home.name());
   }
 
+  /**
+   * Whether the grant covers all these homes. An empty set means unknown homes, which meet no
+   * limit.
+   */
   boolean coversHomes(Set<Region> all) {
     return homes.isEmpty() || (!all.isEmpty() && all.stream().allMatch(this::coversHome));
   }

@@ -49,6 +49,7 @@ public final class PolicyEditor {
   private void apply(AccessChange change) throws RefusedException {
     if (change instanceof AccessChange.CreateUser create) {
       PasswordKey known = users.get(create.name());
+      // A repetition of the same change finds its own key, and does nothing.
       if (known == null || !create.key().withoutScram().equals(known.withoutScram())) {
         requireFree(create.name());
         users.put(create.name(), create.key());
@@ -95,6 +96,7 @@ public final class PolicyEditor {
   private void setPassword(AccessChange.SetPassword set) throws RefusedException {
     PasswordKey old = users.put(set.name(), set.key());
     require(old != null, "there is no user " + set.name());
+    // Accept a repetition. Otherwise the proven old password, if any, must still be the user's.
     require(
         set.key().equals(old) || set.replaced().stream().allMatch(key -> key.equals(old)),
         "the password of " + set.name() + " has changed meanwhile");
@@ -148,8 +150,9 @@ public final class PolicyEditor {
   }
 
   /**
-   * Replaces domains by their regions. Otherwise, the role schema could widen the grant by creating
-   * another domain of the same name.
+   * Replaces the residency domains among a grant's homes and callers by their regions. Otherwise a
+   * user with the role {@code schema} could widen the grant, by creating another domain of the same
+   * name.
    */
   private Grant withRegions(Grant grant) throws RefusedException {
     Conditions given = grant.conditions();

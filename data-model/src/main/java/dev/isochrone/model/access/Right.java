@@ -8,8 +8,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A built-in role as a caller holds it. If it came through a role of the cluster, the conditions of
- * both grants apply; otherwise they are the same.
+ * A built-in role as a caller holds it, with its limits. The caller can hold it through a role of
+ * the cluster: for example, {@code reader} is granted to the role {@code sales}, and {@code sales}
+ * to the caller. Then the conditions of both grants apply. For a direct grant, both components are
+ * the same.
+ *
+ * @param ofRole the conditions of the grant of the built-in role
+ * @param ofHolder the conditions of the grant to the caller
  */
 record Right(BuiltInRole role, Conditions ofRole, Conditions ofHolder) {
   boolean includes(Action action) {
@@ -33,9 +38,10 @@ record Right(BuiltInRole role, Conditions ofRole, Conditions ofHolder) {
   }
 
   /**
-   * The first condition that keeps this right from permitting the action; empty also if the right
-   * is for other actions or tables. The conditions on the request come before those on the table,
-   * so that the result is the same for a hidden table and for a missing one.
+   * The first condition that keeps this right from permitting the action, as text for an error
+   * message. Empty if there is none, and also if the right is for other actions or tables. The
+   * conditions on the request come before those on the table, so that the result is the same for a
+   * hidden table and for a missing one.
    */
   Optional<String> unmetCondition(
       Action action, Target target, Set<Region> homes, Optional<Region> caller) {

@@ -21,7 +21,10 @@ public final class Rights {
     this.rights = granted.stream().filter(right -> right.acceptsCaller(callerRegion)).toList();
   }
 
-  /** Whether the caller may do this to all of the target. Several grants can share its homes. */
+  /**
+   * Whether the caller may do this to all of the target. Several grants can add up: one for the
+   * rows with the home eu-west and one for us-east permit a request with both homes.
+   */
   public boolean permits(Action action, Target target) {
     boolean hasAny = false;
     for (Right right : rights) {
@@ -32,6 +35,7 @@ public final class Rights {
         hasAny = true;
       }
     }
+    // Without a grant for the table, a privilege of SQL can still permit reads, writes and DDL.
     if (!hasAny) {
       return target.status() == Target.Status.VOUCHED
           && (action == Action.SCHEMA || BuiltInRole.WRITER.includes(action));
@@ -42,6 +46,7 @@ public final class Rights {
         return false;
       }
     }
+    // Unknown homes are an empty set, which no grant with a limit on homes covers.
     return !homes.isEmpty();
   }
 
@@ -51,7 +56,10 @@ public final class Rights {
         || target.homes().get().stream().anyMatch(home -> permitsAt(action, target, home));
   }
 
-  /** Whether the caller may know if the target's table exists, and see its definition. */
+  /**
+   * Whether the caller may know if the target's table exists, and see its definition. Any action on
+   * the table except {@code AUDIT} is enough, and so is a privilege of SQL.
+   */
   public boolean maySee(Target target) {
     return target.status() == Target.Status.VOUCHED
         || rights.stream()
@@ -68,7 +76,10 @@ public final class Rights {
         .flatMap(right -> right.unmetCondition(action, target, homes, callerRegion).stream());
   }
 
-  /** Called for every request under a condition on homes, so it creates no stream. */
+  /**
+   * Whether a right permits the action on the rows with this home. It is called for every request
+   * under a condition on homes, so it creates no stream.
+   */
   private boolean permitsAt(Action action, Target target, Region home) {
     for (Right right : rights) {
       if (right.includes(action) && right.coversTable(target) && right.coversHome(home)) {

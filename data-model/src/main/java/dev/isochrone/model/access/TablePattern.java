@@ -15,6 +15,7 @@ public record TablePattern(String namespace, String table) {
   public static final TablePattern ALL = new TablePattern(ANY, ANY);
 
   public TablePattern {
+    // Validates the names by constructing a table name from them.
     if (!namespace.equals(ANY) || !table.equals(ANY)) {
       TableName unused =
           table.equals(ANY)
@@ -46,7 +47,8 @@ public record TablePattern(String namespace, String table) {
 
   public boolean matches(TableName name) {
     if (hasPrefix()) {
-      // The cluster's own namespaces have the dropped and hidden tables of all others.
+      // A prefix never matches the cluster's own namespaces, because these have the dropped and
+      // hidden tables of all other namespaces.
       return name.namespace().startsWith(withoutStar(namespace))
           && !name.namespace().startsWith("isochrone_");
     }

@@ -27,7 +27,10 @@ public record Target(
   /** What the privileges and policies of SQL mean for a request. */
   public enum Status {
     ORDINARY,
-    /** The table has row security, and the request would pass no policy. */
+    /**
+     * The table has row security, and the request would bypass its policies, which only SQL
+     * applies.
+     */
     UNFILTERED,
     /** A privilege of SQL permits the request, so it needs no grant. */
     VOUCHED
@@ -64,7 +67,7 @@ public record Target(
     return table.isPresent() && table.get().namespace().equals(Dropped.NAMESPACE);
   }
 
-  /** The same for a request that has only the id of the table. */
+  /** A copy for a request that has only the id of the table. */
   public Target byId() {
     return new Target(table, residency, homes, /* isById= */ true, status);
   }

@@ -13,15 +13,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The tables and key columns to which erasures apply. A row of {@link BackupTables#ERASURES} has
- * these fields and {@value #TIME}. Its key is a digest, because that table has copies in all
- * regions and backups.
+ * The tables and key columns to which erasures apply. A restore uses it to leave erased rows out of
+ * a backup that still contains them. The table may since have been renamed, rewritten or restored,
+ * so the scope names it by its {@link Ancestry}. Its <i>root</i> is the original table, and each
+ * table that is restored from it is a <i>copy</i>.
+ *
+ * <p>A row of {@link BackupTables#ERASURES} has these fields and {@value #TIME}. Its key is a
+ * digest of the erased key prefix, because that table is stored in all regions and backups.
  *
  * @param erasedIn the table, as {@link Ancestry#nameOf} gives it
  * @param tableId the table's id at the time of the erasure
  * @param root the erasures also apply to the other tables with this {@link Ancestry#root}
  * @param spared the other {@linkplain Ancestry#copy copies} that were in use then, and keep their
- *     rows
+ * rows
  * @param key the columns of the erased prefixes
  */
 public record ErasureScope(
@@ -67,7 +71,9 @@ public record ErasureScope(
     key = List.copyOf(key);
   }
 
-  /** The fields that a row lacks are read as null. */
+  /**
+   * Whether a list is present and has no nulls. A field that a stored row lacks is read as null.
+   */
   private static boolean isWhole(List<?> list) {
     return list != null && list.stream().allMatch(Objects::nonNull);
   }
@@ -80,7 +86,8 @@ public record ErasureScope(
   /** Whether the erasures apply to a table of this cluster. */
   public boolean covers(ClusterId cluster, TableSpec table) {
     Ancestry ancestry = table.attributes().ancestry();
-    // A backup process of 0.3.0 saves a restored table without its ancestry.
+    // A table with the same root is covered unless it was spared. Any other table is compared by
+    // its own name, because a backup process of 0.3.0 saves a restored table without its ancestry.
     return Ancestry.rootOf(cluster, table).equals(root)
         ? !spared.contains(ancestry.copy())
         : Ancestry.nameOf(cluster, table).equals(erasedIn);

@@ -6,11 +6,13 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.Map;
 
 /**
- * How far the rows of one table and domain are restored, as a row of {@link BackupTables#STATE}.
+ * How far the rows of one table and domain are restored, as a row of {@link BackupTables#STATE}. An
+ * interrupted restore continues from here.
  *
  * @param source names the cluster and the table of the backup
- * @param tableId of the new table; 0 until it exists
- * @param homeVersion a later failover may have lost restored rows
+ * @param tableId the id of the new table; 0 until it exists
+ * @param homeVersion the home version when the writing began. A later failover may have lost
+ * restored rows
  * @param files how many files of the backup are written
  */
 public record RestoreMark(
@@ -52,7 +54,10 @@ public record RestoreMark(
     return tables.values().stream().anyMatch(this::isOf);
   }
 
-  /** Whether the restore has created this table, or was about to. Definitions come last. */
+  /**
+   * Whether the restore has created this table, or was about to. If the mark has no id yet, a table
+   * of that name counts only without a definition of SQL, because a restore sets definitions last.
+   */
   public boolean isOf(TableSpec present) {
     return present.name().toString().equals(table)
         && (tableId == 0 ? !present.attributes().hasDefinition() : tableId == present.id());

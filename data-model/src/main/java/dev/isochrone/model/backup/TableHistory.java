@@ -19,13 +19,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The last changes of the tables in use, with their times and the definitions that they replaced. A
- * backup learns from it what has happened between two of its rounds.
+ * The last changes of the tables in use, with their times and the definitions that they replaced.
+ * This is a history of the schema, not of rows. A backup learns from it which tables were created,
+ * changed or dropped between two of its rounds.
  *
- * <p>Controllers compute it in apply, so its bounds and estimates never change within a format
- * level.
+ * <p>Controllers compute it in apply, where all must get the same result. So its bounds and
+ * estimates never change within a format level.
  *
- * @param changes the oldest first. It has all changes of a version, or none
+ * @param changes the oldest first. It has all changes of a directory version, or none
  */
 public record TableHistory(List<Change> changes) {
   public static final TableHistory NONE = new TableHistory(List.of());
@@ -111,7 +112,11 @@ public record TableHistory(List<Change> changes) {
     return List.copyOf(tables.values());
   }
 
-  /** Whether the bounds of {@link #plus} may have removed a change after this time. */
+  /**
+   * Whether the bounds of {@link #plus} may have removed a change after this time. That is possible
+   * only if the oldest kept change is later than the time. Then either the time is outside the
+   * longest window, or the history is over half its maximum size.
+   */
   public boolean mayLackChangesSince(HlcTimestamp time, SqlTables tables) {
     return !changes.isEmpty()
         && changes.get(0).at.isAfter(time)

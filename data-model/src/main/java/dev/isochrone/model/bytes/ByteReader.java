@@ -241,7 +241,11 @@ public final class ByteReader {
     }
   }
 
-  /** Reads the elements of such an array at any offset of a byte array. */
+  /**
+   * A handle that reads big-endian numbers at any offset of a byte array.
+   *
+   * @param array the type of the numbers, such as {@code long[].class}
+   */
   public static VarHandle bigEndian(Class<?> array) {
     return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.BIG_ENDIAN);
   }

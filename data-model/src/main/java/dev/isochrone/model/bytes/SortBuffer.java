@@ -5,9 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Sorts keys with their values. All are in one array, so the collector has no objects to copy. The
- * sort compares numbers made of three bytes of each key, and reads further bytes only for ties:
- * comparing the keys themselves would miss the processor's cache each time. Not thread-safe.
+ * Sorts keys with their values. All are in one array, so the garbage collector has no objects to
+ * copy. Not thread-safe.
+ *
+ * <p>Comparing the keys themselves would miss the processor's cache each time. So the sort works on
+ * one {@code long} for each entry. Its high half has three bytes of the key, the <i>digits</i>. Its
+ * low half has the entry's <i>age</i>, which is 0 for the entry that was added last. Entries with
+ * equal digits are sorted again by their next three bytes.
  */
 public final class SortBuffer {
   private static final int DIGITS = 3;
@@ -89,6 +93,7 @@ public final class SortBuffer {
       while (end < to && (order[end] >>> Integer.SIZE) == digits) {
         end++;
       }
+      // Digits of 0 mean that these keys have ended, and are equal.
       if (end - first > 1 && digits != 0) {
         sort(order, first, end, offset + DIGITS);
       }

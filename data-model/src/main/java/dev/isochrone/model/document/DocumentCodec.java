@@ -59,7 +59,7 @@ public final class DocumentCodec {
     return decode(bytes, BYTES_MAX);
   }
 
-  /** The same with another limit of its size. */
+  /** Decodes and validates a document with another limit of its size. */
   public static Document decode(Bytes bytes, int bytesMax) throws FormatException {
     if (bytes.length() > bytesMax) {
       throw FormatException.malformed(
@@ -105,6 +105,7 @@ public final class DocumentCodec {
     for (int left = in.count(1); left > 0 && wanted < values.length; left--) {
       int length = in.count(1);
       int order = in.compareNext(length, names.get(wanted));
+      // Both lists of names ascend, so pass over the wanted names that the document lacks.
       while (order > 0 && ++wanted < values.length) {
         order = in.compareNext(length, names.get(wanted));
       }
@@ -112,6 +113,7 @@ public final class DocumentCodec {
       if (order == 0) {
         values[wanted++] = value(in, 0);
       } else {
+        // Skip the tag, and then the value.
         in.skip(1);
         in.skip(in.count(1));
       }
@@ -282,6 +284,7 @@ public final class DocumentCodec {
           "a decimal's unscaled value has " + in.remaining() + " bytes");
     }
     byte[] unscaled = in.rest().shared();
+    // The first byte is redundant if it only repeats the sign of the second.
     if (unscaled.length > 1 && unscaled[0] == unscaled[1] >> 7) {
       throw FormatException.malformed("a decimal is not in its shortest form");
     }

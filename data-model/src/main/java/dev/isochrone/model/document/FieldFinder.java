@@ -7,7 +7,12 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds some fields in documents of verified records, without copying anything. Immutable. */
+/**
+ * Finds where some fields lie in an encoded document, without decoding or copying anything. The
+ * document must come from a record whose checksum was verified. Each field is encoded as the length
+ * of its name, the name, a tag, the length of its value, and the value. The fields ascend by name,
+ * so one pass finds all wanted ones. Immutable.
+ */
 public final class FieldFinder {
   /** The offset of a field that a document lacks. No value begins there. */
   public static final int ABSENT = 0;
@@ -30,9 +35,11 @@ public final class FieldFinder {
   }
 
   /**
-   * Notes where the values of the fields begin in the array of a document.
+   * Notes where the values of the wanted fields begin, at their tags, in the document between
+   * {@code from} and {@code to}.
    *
-   * @param offsets gets one for each name, from {@code first} on; those of absent fields stay
+   * @param offsets gets one offset for each name, from the index {@code first} on. The elements for
+   * absent fields stay unchanged
    */
   public void find(byte[] array, int from, int to, int[] offsets, int first)
       throws FormatException {
@@ -67,6 +74,10 @@ public final class FieldFinder {
     return compareRest(array, from, to, names[wanted]);
   }
 
+  /**
+   * Compares two names with equal first eight bytes. For names of up to 16 bytes, a comparison of
+   * the last eight bytes proves equality faster.
+   */
   private static int compareRest(byte[] array, int from, int to, byte[] name) {
     int tail = name.length - Long.BYTES;
     boolean isEqual =
@@ -77,6 +88,7 @@ public final class FieldFinder {
     return isEqual ? 0 : Arrays.compareUnsigned(array, from, to, name, 0, name.length);
   }
 
+  /** The first eight bytes of a name as a number, filled up with zeros if the name is shorter. */
   private static long head(byte[] array, int from, int length) {
     long word =
         from + Long.BYTES <= array.length
@@ -85,6 +97,7 @@ public final class FieldFinder {
     return length >= Long.BYTES ? word : word & ~(-1L >>> (Byte.SIZE * length));
   }
 
+  /** Reads the varint at an offset. A byte that is not negative is a whole varint. */
   private static int length(byte[] array, int at, int to) throws FormatException {
     return array[at] >= 0 ? array[at] : new ByteReader(array, at, to - at).count(1);
   }

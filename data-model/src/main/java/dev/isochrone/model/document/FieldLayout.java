@@ -65,7 +65,10 @@ public final class FieldLayout {
     }
   }
 
-  /** Shows an array as a map. Only the methods that validation and encoding don't use copy it. */
+  /**
+   * Shows an array of values as a sorted map. The methods that validation and encoding use work on
+   * the array; the others make a copy.
+   */
   @SuppressWarnings("JdkObsolete") // The released signature of Document.fields has this type.
   private final class Fields extends AbstractMap<String, Value>
       implements SortedMap<String, Value> {

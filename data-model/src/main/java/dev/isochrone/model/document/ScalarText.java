@@ -203,8 +203,9 @@ public final class ScalarText {
   }
 
   /**
-   * {@code ChronoUnit.MICROS.between} is not used because it overflows in the year 2262. For times
-   * before 1970, this counts down from the next second, or Long.MIN_VALUE would overflow.
+   * The microseconds since 1970. {@code ChronoUnit.MICROS.between} is not used because it overflows
+   * in the year 2262. For times before 1970, this counts down from the next second, or
+   * Long.MIN_VALUE would overflow.
    */
   static long micros(Instant instant) {
     long seconds = instant.getEpochSecond();

@@ -14,15 +14,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far a consumer has read a feed. It names no partition or node, so it is valid everywhere,
- * unless it follows the copy of one region.
+ * How far a consumer has read a feed. The consumer sends it with each request, so no server
+ * remembers consumers. It names no partition or node, so it is valid everywhere, unless it follows
+ * one region's copy of a multi-master table.
+ *
+ * <p>A table can replace another one, for example by a rewrite. The feed then first returns the
+ * difference between the two tables, the <i>replacement</i>, row by row.
  *
  * @param scope {@link FeedScope#fingerprint}
- * @param since the feed has the versions with later times
+ * @param since the feed's start: it has the versions with later times
  * @param lastChange the time of the latest change that the consumer has got; at least {@code since}
  * @param homeVersion the failovers up to this version have lost nothing that the consumer has read
- * @param positions in the changes of each region
- * @param replaced present while the consumer gets the replacement with which the table began
+ * @param positions how far the consumer has read the changes of each region
+ * @param replaced the next row of the replacement; present while the consumer gets the replacement
+ * with which the table began
  * @param safeOrigins the loss of these regions takes away nothing that the consumer has read
  * @param copy present for a multi-master table
  */
@@ -40,12 +45,16 @@ public record FeedToken(
   private static final int POSITION_BYTES = 16;
 
   /**
-   * The position of a safe origin is stored a second time, under its number plus this. Clients and
-   * nodes of 0.3.0 pass that on, and it counts only while both positions are equal.
+   * Marks a safe origin in the encoding: its position is stored a second time, under its number
+   * plus this. Clients and nodes of 0.3.0 take that for another origin, and pass it on. The mark
+   * counts only while both positions are equal.
    */
   private static final int SAFE = 1 << 30;
 
-  /** Stands for the home version, which follows with the {@link FollowedCopy}. */
+  /**
+   * Stands in the place of the home version to say that a {@link FollowedCopy} comes next. The real
+   * home version follows it.
+   */
   private static final int OF_COPY = -1;
 
   public FeedToken {

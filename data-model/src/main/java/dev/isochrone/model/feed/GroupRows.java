@@ -22,7 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The table in which a consumer group keeps its state. */
+/**
+ * The table in which a consumer group keeps its state. The members of a group share the work of
+ * reading one feed, which is divided into shards. The table has a row that defines the feed, a row
+ * with the position of each shard, and a row for each member.
+ */
 public final class GroupRows {
   /** Each table in it is a group. */
   public static final String NAMESPACE = "feed_groups";
@@ -44,7 +48,10 @@ public final class GroupRows {
 
   private GroupRows() {}
 
-  /** The table in the row of a definition; unknown if a client of 0.3.0 wrote it. */
+  /**
+   * The identity of the feed's table, from the group's definition row; unknown if a client of 0.3.0
+   * wrote that row.
+   */
   public static TableIdentity tableOf(Document definition) {
     return definition.fields().containsKey(FIRST_ID)
         ? new TableIdentity((int) definition.getLong(FIRST_ID), definition.getLong(COPY))
@@ -142,7 +149,8 @@ public final class GroupRows {
   /**
    * The table of a new group.
    *
-   * @param domain that of the feed's rows, because the prefix is a part of their keys
+   * @param domain the residency domain of the feed's rows. The group's table gets it too, because
+   * it stores the feed's prefix, which is a part of these rows' keys
    */
   public static TableSpec define(String name, Region home, Optional<DomainName> domain) {
     var pinned =

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The tables that carry SQL's notifications.
+ * The tables that carry the notifications of SQL's {@code NOTIFY}. Such a table is a <i>queue</i>,
+ * and its rows expire after a short time.
  *
  * <p>The field {@code notifications} of a row has {@code list(u32 OID of the database, u32 pid,
  * string channel, string payload)}.

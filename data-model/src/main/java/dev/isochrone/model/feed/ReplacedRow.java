@@ -8,10 +8,11 @@ import dev.isochrone.model.key.Slot;
 import java.util.Optional;
 
 /**
- * The row at which a feed continues to compare a replaced table with its successor.
+ * The row at which a feed continues within a replacement. When a table has replaced another one,
+ * its feed returns the difference between the two, in the order of slots and keys.
  *
- * @param tableId that of the replaced table
- * @param tuple empty for the first row of the slot
+ * @param tableId the id of the replaced table
+ * @param tuple the encoded key; empty for the first row of the slot
  */
 public record ReplacedRow(int tableId, Slot slot, Bytes tuple) {
   public void encode(ByteWriter out) {

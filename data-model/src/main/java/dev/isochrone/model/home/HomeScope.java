@@ -5,7 +5,11 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.KeyForm;
 
-/** The rows of a table whose home moves. A narrower scope keeps its home when a wider one moves. */
+/**
+ * The rows of a table whose home moves. The widest scope is all rows that the home rule gives to a
+ * region, then come the rows with one value, and then one partition key. A narrower scope that has
+ * been moved keeps its home when a wider one moves.
+ */
 public sealed interface HomeScope {
   /** All rows with this value in the column of the table's home rule: a key of one component. */
   record Value(KeyForm value) implements HomeScope {}

@@ -11,13 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The present home of the rows of a scope.
+ * The directory's record of rows that have moved, with their present home. A <i>scope</i> is a set
+ * of rows that move together: one partition key, one value of the home column, or all rows that the
+ * home rule gives to a region.
  *
  * @param epoch the home version of their last move
- * @param former the other regions that were their home, with the home version that ended that
+ * @param former the other regions that were once their home, each with the home version at which it
+ * lost the rows
  * @param time of the last move; empty after the removal of a region
  * @param takenFrom the regions whose failovers moved the rows here, the earliest first
- * @param value the token of a key's home value; empty for wider scopes, and if it is not known
+ * @param value if the scope is a partition key: the token (a keyed hash) of its value in the home
+ * column. Empty for wider scopes, and if it is not known
  */
 public record MovedScope(
     TableName table,

@@ -12,12 +12,13 @@ import java.util.TreeSet;
 
 /**
  * A change of the regions that hold rows, as nodes see it. The directory has one placement in
- * force. This record names the holders in the other placement: before the switch the regions that
- * get the rows, and after it those that lose them.
+ * force: the old one before the stage {@code SWITCH}, and the new one from then on. This record
+ * names the holders in the other placement, the <i>others</i>. Before the switch these are the
+ * regions that get the rows, and after it those that lose them.
  *
  * @param homeVersion the version at which the stage began
- * @param others by the id of each table that takes part, and by the token of a scope. The empty
- *     token stands for the whole table
+ * @param others by the id of each table that takes part, and by the token of a scope, which is a
+ * keyed hash that names a set of rows. The empty token stands for the whole table
  */
 public record Relocation(
     Stage stage, int homeVersion, SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> others) {

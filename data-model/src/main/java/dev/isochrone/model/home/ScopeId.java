@@ -5,10 +5,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A {@link HomeScope} as the directory knows it, without data of rows.
+ * Names a set of rows that move together (a {@link HomeScope}) in the directory, without revealing
+ * data of rows.
  *
  * @param token a keyed hash of the scope, so that the directory contains no key of a row
- * @param name the rule's region, or a value of a rule by value or by region column; else empty
+ * @param name the region, for a scope of the kind {@code REGION}. The value, if the home rule is by
+ * value or by region column. Otherwise empty
  */
 public record ScopeId(Kind kind, Bytes token, Optional<String> name) {
   /** Narrowest first. The numbers are stored on disk. */

@@ -26,7 +26,7 @@ import java.util.Optional;
 public final class Chunks {
   public static final int BYTES = 256 << 10;
 
-  /** A row with all its values. It must fit an ordinary commit. */
+  /** The maximum size of a row with all its large values. It must fit an ordinary commit. */
   public static final int ROW_BYTES_MAX = 30 << 20;
 
   private static final int CHUNK_TAG = 129;
@@ -93,7 +93,7 @@ public final class Chunks {
     return Reference.parse("", value).isPresent();
   }
 
-  /** Decodes the document only if it has any. */
+  /** The references in a row. The document is decoded only if it has any. */
   public static List<Reference> references(Document row) {
     return DocumentCodec.hasTag(row, DocumentCodec.REFERENCE_TAG)
         ? row.fields().entrySet().stream()
@@ -107,7 +107,7 @@ public final class Chunks {
     return references(row).stream().flatMap(each -> each.keys(key).stream()).toList();
   }
 
-  /** The row with nulls for its references. No key or index can have such long values. */
+  /** The row with nulls in place of its references. No key or index can have such long values. */
   public static Document withNulls(Document row) {
     Document result = row;
     for (Reference reference : references(row)) {

@@ -26,7 +26,10 @@ public final class KeyTuple {
   /** The end of the last component in the key of a chunk. */
   public static final String CHUNK_SUFFIX = ".chunk";
 
-  /** Precedes the stored tuple of a chunk, of which that of its row would otherwise be a prefix. */
+  /**
+   * The first byte of a chunk's stored tuple. A chunk is a part of a large value, and its key
+   * continues that of its row. Without the mark, the row's tuple would be a prefix of the chunk's.
+   */
   static final int CHUNK_MARK = 0xF0;
 
   private static final int BYTES = 0x01;
@@ -66,7 +69,7 @@ public final class KeyTuple {
     return isMarked(tuple, 0);
   }
 
-  /** The same for a tuple that begins at an offset. */
+  /** Whether the tuple that begins at this offset has the mark of a chunk. */
   public static boolean isMarked(Bytes key, int from) {
     return key.length() > from && key.at(from) == CHUNK_MARK;
   }
@@ -119,6 +122,7 @@ public final class KeyTuple {
         && tuple.at(2) == END;
   }
 
+  /** The offset after the component that begins at {@code from}. */
   private static int endOfPart(Bytes tuple, int from) {
     int code = tuple.at(from);
     int at = from + 1;
@@ -178,6 +182,11 @@ public final class KeyTuple {
     out.raw(content, from, content.length - from).u8(0).u8(END);
   }
 
+  /**
+   * Writes an integer in as few bytes as possible. The type code has its sign and length: {@code
+   * INT_ZERO} plus or minus the number of bytes. So the codes alone order integers of different
+   * lengths.
+   */
   private static void integer(ByteWriter out, long value) {
     int n = magnitudeBytes(value);
     out.u8(value < 0 ? INT_ZERO - n : INT_ZERO + n);

@@ -39,7 +39,7 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
     return new StoredKey(bytes);
   }
 
-  /** Checks a key of this length like {@link #decode}, and passes it. */
+  /** Checks a key of this length like {@link #decode}, and moves the reader past it. */
   public static void skip(ByteReader in, int length) throws FormatException {
     int end = in.remaining() - length;
     if (in.nonNegativeInt("table id") == 0) {

@@ -30,12 +30,14 @@ public record RequestHeader(
    * The version of the home rule and the home epoch by which the caller determined the row's home.
    *
    * @param tableId the id of the table that the caller found under the request's table name; 0:
-   *     unknown
+   * unknown
    * @param repeatsUnknown whether an earlier attempt of this write has an unknown outcome. If the
-   *     row has moved since, its former home says whether that attempt took effect
-   * @param followsMoves whether the caller's directory shows it every move. That of the first
-   *     release doesn't, so such callers keep an old epoch for rows that are back at their home
-   * @param schemaVersion that of the definition by which the caller will decode the row; 0: any
+   * row has moved since, its former home says whether that attempt took effect
+   * @param followsMoves whether the caller's directory shows it every move. The directory of a
+   * client of the first release doesn't, so such a caller keeps an old epoch for rows that have
+   * moved and are back at their home
+   * @param schemaVersion the version of the table's definition by which the caller will decode the
+   * row; 0: any
    */
   public record RoutedBy(
       int tableId,
@@ -94,8 +96,9 @@ public record RequestHeader(
   }
 
   /**
-   * Whether the caller's routing is valid for a row with this epoch. An older epoch is, if the
-   * caller can't see all moves, unless the request would be forwarded to a home that the caller did
+   * Whether the caller's routing is valid for a row with this rule version and epoch. Normally both
+   * must be equal. An older epoch is accepted from a caller that can't see all moves, but only if
+   * it forbids forwarding. Otherwise the request could be forwarded to a home that the caller did
    * not choose.
    */
   public boolean isRoutedFor(int ruleVersion, int homeEpoch) {
@@ -104,7 +107,8 @@ public record RequestHeader(
     }
     RoutedBy by = routedBy.get();
     boolean mayMissMove = !by.followsMoves() && noForward && homeEpoch >= HomeVersions.FIRST;
-    // A relocation raises the rule's version several times. If it moves the row, the epoch says so.
+    // The rule's version need not match after a relocation, which raises it several times. If the
+    // relocation has moved the row, the epoch shows that.
     boolean isRelocated = HomeVersions.isOfRelocation(Math.max(ruleVersion, by.ruleVersion()));
     return (by.ruleVersion() == ruleVersion || isRelocated)
         && (by.homeEpoch() == homeEpoch || (mayMissMove && by.homeEpoch() < homeEpoch));

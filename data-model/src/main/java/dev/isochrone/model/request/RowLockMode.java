@@ -1,8 +1,10 @@
 package dev.isochrone.model.request;
 
 /**
- * The modes of a row lock: PostgreSQL's four, and the two strongest again for their writers. An
- * insert waits for the writer of a row with its key, but not for one that has only locked it.
+ * The modes of a row lock. There are PostgreSQL's four, and a variant of each of the two strongest
+ * for a transaction that has also written the row: {@code WRITE} for {@code NO_KEY_UPDATE}, and
+ * {@code KEY_WRITE} for {@code UPDATE}. The variants exist because an insert waits for the writer
+ * of a row with its key, but not for a transaction that has only locked it.
  *
  * <pre>
  *   waits for              KEY_SHARE  SHARE  NO_KEY_UPDATE  WRITE  UPDATE  KEY_WRITE
@@ -39,6 +41,7 @@ public enum RowLockMode {
 
   /** Whether a request for this mode waits for another transaction that holds that one. */
   public boolean waitsFor(RowLockMode held) {
+    // Two locks conflict if their strengths add up to more than 4, which gives the table above.
     return this == NONE ? held.isWrite : strength + held.strength > UPDATE.strength;
   }
 

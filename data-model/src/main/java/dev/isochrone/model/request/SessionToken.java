@@ -37,8 +37,9 @@ public record SessionToken(ClusterId cluster, CausalContext seen) {
   public static final int BYTES_MAX = 1 << 14;
 
   /**
-   * The entry of this origin, which no region has, is the home epoch. So clients that know nothing
-   * of moves keep it when they join tokens.
+   * No region has this origin. Its entry in {@code seen} holds the greatest home epoch in place of
+   * a time. So even clients that know nothing of moves keep the greatest epoch when they join
+   * tokens.
    */
   private static final Origin OF_HOME_EPOCH = new Origin(Integer.MAX_VALUE);
 

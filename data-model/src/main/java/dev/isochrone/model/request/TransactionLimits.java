@@ -18,7 +18,7 @@ public final class TransactionLimits {
   /** An answer ends after the row that exceeds this size. */
   public static final int ANSWER_BYTES_MAX = 2 << 20;
 
-  /** A transaction that only reads may be idle for so long instead. */
+  /** The maximum age of a transaction. One that only reads may instead be idle for this long. */
   public static final Duration AGE_MAX = Duration.ofMinutes(5);
 
   public static final int SAVEPOINTS_MAX = 100_000;
@@ -29,12 +29,12 @@ public final class TransactionLimits {
   /** SQL closes a written table before the transaction reaches {@link #ROWS_MAX}. */
   public static final int ROWS_BEFORE_CLOSING_MAX = 120_000;
 
-  /** The same for {@link #BYTES_MAX}. */
+  /** SQL closes a written table before the transaction reaches {@link #BYTES_MAX}. */
   public static final long BYTES_BEFORE_CLOSING_MAX = 28L << 20;
 
   /**
-   * A larger TRUNCATE replaces its tables. A deleted row counts twice, because it is also
-   * validated.
+   * A TRUNCATE of more rows replaces its tables instead of deleting the rows. The limit is below
+   * half of {@link #ROWS_MAX}, because a deleted row is also validated, and so counts twice.
    */
   public static final int TRUNCATED_ROWS_MAX = 50_000;
 

@@ -8,14 +8,17 @@ import java.util.stream.LongStream;
 /**
  * Hands out the reserved values of a sequence in ascending order, each at most once. The leader of
  * the sequence's counter keeps the pool in memory, and all nodes of its region draw from it, so ids
- * ascend within the region. Losing a pool or an answer only leaves a gap. Thread-safe.
+ * ascend within the region. The pool does not reserve values itself: a caller reserves them, and
+ * offers them with a draw. Losing a pool or an answer only leaves a gap. Thread-safe.
  */
 public final class ValuePool {
   /**
-   * Adds values to a pool, and then takes its least ones.
+   * A request that first adds the offered values to a pool, and then takes up to {@code count} of
+   * its least values.
    *
    * @param epoch changes when the sequence is set to another position
-   * @param pool only the pool with this id takes the offer, so a repeated draw fills no second one
+   * @param pool the id of the pool for which the offer is meant. Another pool ignores the offer, so
+   * a repeated draw can't put the same values into two pools
    * @param offer values that the caller has reserved after it learned that id
    */
   public record Draw(long epoch, int count, long pool, List<Long> offer) {}

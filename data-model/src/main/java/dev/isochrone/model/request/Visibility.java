@@ -9,16 +9,21 @@ import java.util.Optional;
 
 /**
  * Decides when readers see a patch: the versions that a staged commit writes into a table. Writing
- * a patch can take minutes, but all of it must appear at one moment. Pure.
+ * a patch can take minutes, but all of it must appear at one moment, its <i>publication</i>. The
+ * directory remembers the <i>span</i> of each patch, from before its first version to its
+ * publication. Pure.
  *
  * <pre>
  *   ------ from ------------------- sealedAt ---------- to ------
  *           | the patch is written   | readers wait     | all of it appears
  * </pre>
  *
- * <p>A closed table has no other versions in such a span. So a read as of a moment within it reads
- * the store as of its start. In an open table, it does that only for the rows whose versions name a
- * patch as their cause. These rows are locked, so they have no other versions in the span.
+ * <p>A closed table has no other versions in such a span. So a read as of a moment within the span
+ * reads the store as of the span's start. In a table that stays open, a read does that only for the
+ * rows whose versions name a patch as their cause. These rows are locked, so they have no other
+ * versions in the span.
+ *
+ * <p>A "verified record" below is an encoded version of a row whose checksum was checked.
  */
 public record Visibility(TableSpec table) {
 
@@ -26,6 +31,7 @@ public record Visibility(TableSpec table) {
   public ReadTime storedAt(HlcTimestamp moment) {
     Optional<LoadState.Span> span = spanAround(moment);
     HlcTimestamp from = span.map(LoadState.Span::from).orElse(hiddenAfter());
+    // In an open table, only the versions of the patch are read as of the earlier time.
     return span.map(LoadState.Span::wasOpen).orElse(table.hasStoredLocks())
         ? new ReadTime(moment, from)
         : ReadTime.of(moment.min(from));
@@ -46,19 +52,27 @@ public record Visibility(TableSpec table) {
         : time;
   }
 
-  /** The moment from which on readers see all versions up to this time, unless they are hidden. */
+  /**
+   * The moment from which on readers see all versions up to this time. That is the publication if
+   * the time lies in the span of a published patch, and otherwise the time itself. A patch that is
+   * not published yet stays hidden all the same.
+   */
   public HlcTimestamp shownAt(HlcTimestamp time) {
     return spanAround(time).map(LoadState.Span::to).orElse(time);
   }
 
-  /** Later versions may belong to a patch that is not published; MAX if there is none. */
+  /**
+   * The time after which versions may belong to a patch that is not published; MAX if there is no
+   * such patch.
+   */
   public HlcTimestamp hiddenAfter() {
     return table.patchedSince().orElse(HlcTimestamp.MAX);
   }
 
   /**
-   * The same for a read of the present; empty if it sees the newest versions. Copies can't hide a
-   * patch, because they may have missed its publication. So no level that reads copies does.
+   * Which versions a read of the present sees while a patch is not published; empty if it sees the
+   * newest versions. Only strong and leased reads hide the patch. Levels that read copies don't,
+   * because a copy may have missed the publication.
    */
   public Optional<ReadTime> hiddenFrom(ReadLevel level) {
     return table
@@ -68,12 +82,15 @@ public record Visibility(TableSpec table) {
         .map(any -> storedAt(HlcTimestamp.MAX));
   }
 
-  /** A publication that the directory lacks may precede any later moment. */
+  /**
+   * The last moment for which this directory can decide what readers see; MAX unless the table is
+   * sealed. After the seal, the patch may have been published without this directory knowing it.
+   */
   public HlcTimestamp knownUpTo() {
     return table.sealedAt().orElse(HlcTimestamp.MAX);
   }
 
-  /** Earlier moments can't be read, because the directory has forgotten their spans. */
+  /** The earliest moment that can be read. The directory has forgotten the spans before it. */
   public HlcTimestamp floor() {
     List<LoadState.Span> spans = table.load().patches();
     return !spans.isEmpty() && isForgotten(spans.get(0)) ? spans.get(0).to() : HlcTimestamp.MIN;
@@ -90,7 +107,10 @@ public record Visibility(TableSpec table) {
     return HlcTimestamp.MIN;
   }
 
-  /** The time of the last known step. Later writes and snapshots must not have earlier times. */
+  /**
+   * The time of the last known step of a staged commit or load on this table: a seal, the start of
+   * a patch, a publication or a load. Later writes and snapshots must not have earlier times.
+   */
   public HlcTimestamp lastStep() {
     return table
         .sealedAt()
@@ -100,7 +120,7 @@ public record Visibility(TableSpec table) {
         .max(table.load().loadedAt());
   }
 
-  /** The published patch that was begun before this time, and appeared after it. */
+  /** The span of the published patch that was begun before this time, and appeared after it. */
   public Optional<LoadState.Span> spanAround(HlcTimestamp time) {
     for (int i = table.load().patches().size() - 1; i >= 0; i--) {
       LoadState.Span span = table.load().patches().get(i);
@@ -111,6 +131,7 @@ public record Visibility(TableSpec table) {
     return Optional.empty();
   }
 
+  /** Whether this span only stands for all older spans, which the directory has dropped. */
   private static boolean isForgotten(LoadState.Span span) {
     return span.from().equals(HlcTimestamp.MIN);
   }

@@ -31,8 +31,9 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
      */
     COPY(10),
     /**
-     * A conflict record from any region, in any state: {@link ConflictCodec}. Its version is late,
-     * settled, or of a departed region.
+     * A conflict record from any region, in any state: {@link ConflictCodec}. It is used if the
+     * lost version is a late write, is settled by an operator, or is from a region that has left
+     * the cluster.
      */
     CONFLICT_COPY(11);
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Records that an acknowledged version was lost, because it was replaced by a writer that had not
  * seen it. The record is created once, in the log of the partition where the version was written,
- * and is identical in all regions. If that region departs, several others may create it, and their
- * records are {@link #merged}.
+ * and is identical in all regions. If that region leaves the cluster, several others may create the
+ * record, and their records are {@link #merged}.
  *
  * <p>A row with a home only loses <b>late</b> versions, which reached its heir after a failover.
  * The heir creates their records, which operators replay or drop.
@@ -41,8 +41,9 @@ public record ConflictRecord(
      */
     WITHDRAWN(2),
     /**
-     * The version's region has not decided yet. The record stays in the region that made it,
-     * hidden, and becomes a loss if the version's region is lost. It precedes the other states.
+     * Another region has seen the version lose, but the version's own region has not decided yet.
+     * The record stays hidden in the region that made it, and becomes a loss if the version's
+     * region is lost. Despite its number, this state precedes the others.
      */
     UNDECIDED(3),
     /** An operator has given the version up. */
@@ -85,7 +86,10 @@ public record ConflictRecord(
     return state != State.UNDECIDED;
   }
 
-  /** Whether it says that a failover has not lost a write. Users don't see such a record. */
+  /**
+   * Whether the record says that a failover has not lost a write after all. Users don't see such a
+   * record.
+   */
   public boolean isWithdrawnLate() {
     return state == State.WITHDRAWN && arrivedLate.isPresent();
   }

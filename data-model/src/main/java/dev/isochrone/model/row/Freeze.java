@@ -13,7 +13,11 @@ import java.util.List;
  * home serves the moved rows once it has the freeze of every partition of their former homes, and
  * all changes up to it.
  *
- * @param at a closed timestamp that covers all such writes that it took; MAX if it is withheld
+ * <p>A partition that may have started from older disks <i>withholds</i> its freeze, because it may
+ * lack some of its own writes. A move then waits for it.
+ *
+ * @param at a closed timestamp that covers all writes that the partition took under older home
+ * versions; MAX if the freeze is withheld
  * @param hasFailovers whether the directory of this version marks a region as failed over
  * @param failed the marked regions; empty below format level 3
  */
@@ -38,8 +42,9 @@ public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers, Lis
   }
 
   /**
-   * The freeze as a partition names it whose disks may be older ones: no frontier reaches it, and
-   * the batch's closed timestamp says nothing about lost writes.
+   * This freeze as a partition sends it while its disks may be older ones. No frontier reaches its
+   * time. It also tells the receiver that the batch's closed timestamp says nothing about writes
+   * that the sender may have lost.
    */
   public Freeze withheld() {
     return new Freeze(homeVersion, HlcTimestamp.MAX, hasFailovers, failed);

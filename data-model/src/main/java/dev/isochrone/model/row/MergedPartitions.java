@@ -11,11 +11,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The partitions that have merged into one partition. Its link carries their rows from then on. A
- * peer ignores the merged partitions once that link's frontier has reached the time of the merge.
+ * The partitions that have merged into one partition, whose link carries their rows from then on. A
+ * peer stops waiting for the merged partitions once that link's frontier has reached the time of
+ * the merge.
  *
- * @param at the time of the last merge. The outbox has their unacknowledged changes in entries that
- *     were closed before it
+ * @param at the time of the last merge. The changes of the merged partitions that peers had not
+ * acknowledged are in the remaining partition's outbox, in entries that were closed before this
+ * time
  */
 public record MergedPartitions(SortedSet<Integer> ids, HlcTimestamp at) {
   public static final MergedPartitions NONE =

@@ -17,11 +17,20 @@ import java.util.function.BiFunction;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes versions of rows as records.
+ * Encodes versions of rows as records. A record has the same bytes in every outbox, link and
+ * region:
  *
- * <p>A record has the same bytes in every outbox, link and region. The cause id of a transaction is
- * its commit time and its id. That of an operator's write or a re-home is the version whose content
- * is repeated, if any.
+ * <pre>
+ *   u8 format | u8 flags | u32 checksum | stamp | u32 home epoch | u32 schema version
+ *   | u32 policy version | u32 key id | u8 cause | cause id | causal context | payload
+ * </pre>
+ *
+ * <p>The {@link Cause} says why the version was written. The cause id of a transaction is its
+ * commit time and its id. That of an operator's write, or of a <i>re-home</i>, is the version whose
+ * content is repeated, if any. A re-home is an heir's rewrite of a row after a failover.
+ *
+ * <p>A <i>verified</i> record has passed its checksum, so methods can read its fields at fixed
+ * offsets.
  */
 public final class RecordCodec {
   /** Maximum size of a record: the longest document and its header. */
@@ -76,7 +85,10 @@ public final class RecordCodec {
     return out.putU32(CRC_OFFSET, (int) crc.getValue()).toBytes();
   }
 
-  /** Returns what encodes the versions that differ from this one only in their key and payload. */
+  /**
+   * Returns a fast encoder for versions that differ from this one only in their key and payload. It
+   * copies the model's header, and computes only the checksum.
+   */
   public static BiFunction<StoredKey, Bytes, Bytes> encoderLike(
       StoredKey modelKey, RowVersion model) {
     byte[] template = encode(modelKey, model).shared();
@@ -151,7 +163,9 @@ public final class RecordCodec {
     return isTombstone(record.shared(), 0);
   }
 
-  /** The same for a record that begins at an offset. */
+  /**
+   * Whether the verified record at this offset is a tombstone, or has only tombstones as siblings.
+   */
   public static boolean isTombstone(byte[] array, int from) {
     return (array[from + FLAGS_OFFSET] & TOMBSTONE) != 0;
   }
@@ -171,6 +185,8 @@ public final class RecordCodec {
         || Cause.numbered(Byte.toUnsignedInt(array[causeId - 1])).isEmpty()) {
       return -1;
     }
+    // Only a cause id with a length of one byte is handled; a longer length is a negative byte. An
+    // empty context is a single zero.
     int context = causeId + 1 + array[causeId];
     return context > causeId && context + 1 < to && array[context] == 0 ? context + 1 : -1;
   }
@@ -180,7 +196,10 @@ public final class RecordCodec {
     return isTombstone(record) && record.at(FIXED_BYTES - 1) == Cause.ERASURE.number();
   }
 
-  /** When a patch has written the content of a verified record with a home; MIN if none has. */
+  /**
+   * The time at which the patch of a staged commit wrote the content of a verified record with a
+   * home; MIN if no patch did. For a re-home, that is the time of the patch that wrote its source.
+   */
   public static HlcTimestamp patchedAt(Bytes record) {
     int cause = record.at(FIXED_BYTES - 1);
     if (cause == Cause.PATCH.number()) {

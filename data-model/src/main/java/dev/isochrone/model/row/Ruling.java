@@ -4,7 +4,8 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.util.Optional;
 
 /**
- * The outcome that the global directory gives a transaction in doubt.
+ * The outcome that the global directory gives a transaction in doubt. The first proposal for a
+ * transaction becomes its ruling. The directory drops rulings later.
  *
  * @param time the commit time; MIN for an abort
  */
@@ -17,9 +18,10 @@ public record Ruling(HlcTimestamp time) {
 
   /**
    * Asks the directory to record a ruling, unless the transaction has one. The two numbers make
-   * sure that the directory has not had another ruling, and forgotten it.
+   * sure that the directory has not had another ruling for it, and forgotten that.
    *
-   * @param drops from an earlier answer. If a ruling was dropped since, nothing is recorded
+   * @param drops the number of dropped rulings in an earlier answer. If a ruling was dropped since,
+   * nothing is recorded
    * @param homeVersion if the directory was restored since this version, nothing is recorded
    */
   public record Proposal(TransactionId id, Ruling ruling, long drops, int homeVersion) {}

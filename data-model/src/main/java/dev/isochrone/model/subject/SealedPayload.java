@@ -31,7 +31,7 @@ public record SealedPayload(long subject, Bytes ciphertext) {
     return !payload.isEmpty() && isSealed(payload.shared(), 0);
   }
 
-  /** The same for a payload that begins at an offset. */
+  /** Whether the payload that begins at this offset is sealed. */
   public static boolean isSealed(byte[] array, int from) {
     return array[from] == (byte) FORMAT;
   }
@@ -53,8 +53,9 @@ public record SealedPayload(long subject, Bytes ciphertext) {
   }
 
   /**
-   * Stands for the row of a failed condition between apply, which has no keys, and the gateway. It
-   * can't be encoded, so it never reaches a client.
+   * Wraps a sealed row in a placeholder document. When a condition fails, apply returns the current
+   * row, but has no keys to decrypt it. The placeholder carries the row to the gateway. It can't be
+   * encoded, so it never reaches a client.
    */
   public static Document toPlaceholder(StoredKey key, Bytes payload) {
     return Document.of(

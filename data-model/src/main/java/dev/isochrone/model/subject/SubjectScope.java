@@ -11,11 +11,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The rows of one table that belong to a subject. It has a digest of their key value, because the
- * directory reaches all regions and outlives an erasure.
+ * The rows of one table that belong to a subject. The scope has only a digest of their key value,
+ * because the directory reaches all regions and outlives an erasure.
  *
  * @param table the first id of the table, which loads don't change
- * @param selector empty for all rows, else the digest of the first key column's value
+ * @param selector empty for all rows. Otherwise the digest of the first key column's value, or with
+ * a locality of the home and that value
  */
 public record SubjectScope(int table, Bytes selector) {
   private static final int SELECTOR_BYTES = 16;
@@ -42,7 +43,10 @@ public record SubjectScope(int table, Bytes selector) {
     return new SubjectScope(table, Bytes.wrap(Arrays.copyOf(digest, SELECTOR_BYTES)));
   }
 
-  /** The scopes that have a row, from the widest to the narrowest. Lazy. */
+  /**
+   * The scopes that could contain this row, from the widest to the narrowest: the whole table, its
+   * first key component, and its first two if the first could be a home. Lazy.
+   */
   public static Stream<SubjectScope> around(int table, Key row) {
     boolean mayHaveHome = row.parts().size() > 1 && row.parts().get(0) instanceof KeyPart.Text;
     return IntStream.rangeClosed(0, mayHaveHome ? 2 : 1)

@@ -42,7 +42,10 @@ public final class Subjects {
   private final Map<SubjectScope, Subject> byScope;
   private final Set<Integer> tables;
 
-  /** The first ids of a directory's tables by their present ids; empty without a directory. */
+  /**
+   * The first ids of a directory's tables by their present ids; empty without a directory. A load
+   * or rewrite gives a table a new id, and subjects name the table by the first one that it had.
+   */
   private final Map<Integer, Integer> firstIds;
 
   Subjects(Collection<Subject> subjects) {

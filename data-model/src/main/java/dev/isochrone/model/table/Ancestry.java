@@ -12,14 +12,18 @@ import java.util.TreeMap;
  * dropped tables. Names can't tell that because they are reused, nor ids, because a restore gives
  * new ones.
  *
+ * <p>For example, {@code orders} is backed up, and restored as {@code orders_old}. Both tables then
+ * have the same <i>root</i>, the original {@code orders}, and {@code orders_old} is a <i>copy</i>
+ * with its own number. This has nothing to do with the copies of rows in other regions.
+ *
  * @param root the table from which restores have derived this one, as {@link #nameOf} gives it;
- *     empty if the table was not restored
+ * empty if the table was not restored
  * @param copy distinguishes the restored tables of one root; 0 for the root itself
  * @param computedFields the stored fields whose values a rewrite has replaced or removed, each with
- *     the id that the table had before the last such rewrite
+ * the id that the table had before the last such rewrite
  * @param hasErasedRows whether this table is dropped and kept, and a successor has erased rows
  * @param awaitsDefinition whether a restore has created this table of SQL without its definition,
- *     which it adds after the last row
+ * which it adds after the last row
  */
 public record Ancestry(
     String root,
@@ -60,7 +64,10 @@ public record Ancestry(
         .toList();
   }
 
-  /** The other copies in use. An erasure in the table spares them and their predecessors. */
+  /**
+   * The numbers of the other copies that are in use. An erasure in the table spares these copies
+   * and the tables that they have replaced.
+   */
   public static List<Long> sparedBy(TableSpec table, List<TableSpec> relatives) {
     return new SqlTables(relatives)
         .inUse()
@@ -79,7 +86,10 @@ public record Ancestry(
     return !root.isEmpty();
   }
 
-  /** Two tables of one root have comparable values in a field if this is the same for both. */
+  /**
+   * Identifies the last rewrite that has replaced the field's values; 0 if there was none. Two
+   * tables of one root have comparable values in a field if this is the same for both.
+   */
   public int versionOf(String field) {
     return computedFields.getOrDefault(field, 0);
   }

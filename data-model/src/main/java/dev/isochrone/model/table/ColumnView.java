@@ -24,6 +24,10 @@ import java.util.stream.Stream;
  * identifies a column for life. Callers use the column's <b>name</b>, which can change and be
  * reused.
  *
+ * <p>For example, after {@code RENAME COLUMN price TO cost}, documents still have the field {@code
+ * price}, and the view shows it as {@code cost}. Callers may still write {@code price} as an
+ * <b>alias</b>, until another column takes that name.
+ *
  * <p>Immutable. Creating a view parses the table's definition, so keep it for many rows.
  */
 public final class ColumnView {
@@ -56,13 +60,16 @@ public final class ColumnView {
   private ColumnView(TableSpec stored, SqlColumns sql) {
     this.stored = stored;
     this.columns = sql.columns().stream().filter(column -> !column.field().isEmpty()).toList();
+    // A field that the definition accounts for, but that none of its columns uses, was dropped.
     stored.columns().stream()
         .limit(sql.knownFields())
         .forEach(column -> droppedFields.add(column.name()));
     columns.forEach(column -> droppedFields.remove(column.field()));
     assignNames();
     for (SqlColumns.Entry column : columns) {
-      // A put gives an absent column its default, so a null must be shown to be written back.
+      // An absent field shows the value that the column has in older rows. In a nullable column
+      // with a default, it shows even a null: a put gives an absent column its default, so the null
+      // must be shown to be written back.
       if (column.missing() != Value.Null.NULL || (column.hasDefault() && !column.isNotNull())) {
         implied.put(shownName(column.field()), column.missing());
       }
@@ -72,7 +79,11 @@ public final class ColumnView {
     this.showsStored = implied.isEmpty() && table.columns().equals(stored.columns());
   }
 
-  /** If a column's SQL name is not valid for a field, the column is shown under its stored name. */
+  /**
+   * Gives each field a unique shown name, in this order of precedence. Fields that the definition
+   * does not know keep their own name. Columns get their SQL name, if it is valid for a field. The
+   * remaining columns get their stored name, or that name with a number if it is taken.
+   */
   private void assignNames() {
     Set<String> defined = new HashSet<>(droppedFields);
     columns.forEach(column -> defined.add(column.field()));
@@ -215,6 +226,8 @@ public final class ColumnView {
     document
         .fields()
         .forEach((field, value) -> {
+          // Leave out only the fields that were dropped, or whose name now belongs to another
+          // column.
           if (namesByField.containsKey(field) || !isKnown(field)) {
             row.put(shownName(field), value);
           }
@@ -268,9 +281,9 @@ public final class ColumnView {
   }
 
   /**
-   * Like {@link #resolve(Document)}, for a caller that reads stored documents. That caller may
-   * write back what it has read, but may not change a field that was dropped, or that looks like
-   * the name of another column.
+   * Like {@link #resolve(Document)}, for a caller that reads stored documents, and so uses the
+   * names of fields. That caller may write back what it has read. But it may not change a field
+   * that was dropped, or a field whose name is now that of another column.
    *
    * @param present supplies the row's stored document, if that is needed
    */
@@ -299,8 +312,8 @@ public final class ColumnView {
   }
 
   /**
-   * Whether a field could also mean another column, which has its name now. It can't if the
-   * document already sets that column by its alias.
+   * Whether a field could also mean another column, which has the field's name now. It can't if the
+   * document already sets that other column by its alias.
    */
   private boolean isAmbiguous(String field, Document given) {
     String other = fieldsByName.getOrDefault(field, field);

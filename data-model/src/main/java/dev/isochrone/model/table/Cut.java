@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The return of a failed region's heirs to a time at which they have all its transactions whole.
- * Partitions replicate independently, so the heirs may have only parts of later transactions.
+ * The state of a failover's cut. Partitions replicate independently, so the heirs of a failed
+ * region may have only parts of its last transactions. They therefore go back to a time at which
+ * they have all its transactions whole, and revert the later versions.
  *
  * <pre>
  *   at       endedAt   the inherited rows of transactional tables
@@ -16,9 +17,10 @@ import java.util.SortedMap;
  *   present  present   are served, but not as of a time between the two
  * </pre>
  *
+ * @param region the failed region
  * @param since the home version of the failover
- * @param at MAX if an operator keeps all that the heirs have, or if the cut only records that the
- *     region has returned on older disks
+ * @param at the time to which the heirs go back. MAX if an operator keeps all that the heirs have,
+ * or if the cut only records that the region has returned on older disks
  * @param endedAt a time after all that the heirs have written for the cut
  */
 public record Cut(
@@ -45,7 +47,11 @@ public record Cut(
     return endedAt.isEmpty();
   }
 
-  /** Whether the failover has taken rows with these former homes from the region. */
+  /**
+   * Whether this cut's region has lost the rows in this failover or later.
+   *
+   * @param former the rows' former homes, each with the home version at which it lost them
+   */
   public boolean hasTaken(SortedMap<Region, Integer> former) {
     return former.getOrDefault(region, 0) >= since;
   }

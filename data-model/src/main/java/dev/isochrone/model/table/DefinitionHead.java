@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The beginning of every definition, which clients and servers read without the SQL engine. Later
- * formats must keep it.
+ * The beginning of every stored definition of an SQL object, which clients and servers read without
+ * the SQL engine. Later formats must keep it.
  *
- * @param storedName the table for which the definition was written. A restored copy has another one
+ * @param storedName the table for which the definition was written. If a table is restored under
+ * another name, this is still the original name
  * @param name the name in SQL, without its schema
  */
 record DefinitionHead(int kind, String storedName, String name) {
@@ -67,7 +68,7 @@ record DefinitionHead(int kind, String storedName, String name) {
     return kind == STATE_OF_VIEW;
   }
 
-  /** See {@link TableSpec#label}. */
+  /** The table's name for messages, as SQL spells it. See {@link TableSpec#label}. */
   String label(TableSpec table) {
     TableName visible = table.visibleName();
     if (table.attributes().links().kind() == Links.Kind.INDEX) {
@@ -76,6 +77,8 @@ record DefinitionHead(int kind, String storedName, String name) {
     } else if (table.dropped().isPresent()) {
       return qualify(table.dropped().get().name(), name);
     }
+    // A table that was restored under another name has the definition of the original, whose name
+    // would be wrong.
     boolean isCopy = !table.isHidden() && !storedName.equals(table.name().toString());
     return qualify(visible, isCopy ? table.name().table() : name);
   }

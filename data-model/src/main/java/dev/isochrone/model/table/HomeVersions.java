@@ -13,15 +13,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Numbers the changes of homes in a cluster. Rows that move take the number of their move as their
- * home epoch, so the first write at a new home wins over all versions from the old one.
+ * The directory's state of moves and failovers. It numbers the changes of homes in a cluster. Rows
+ * that move take the number of their move as their home epoch, so the first write at a new home
+ * wins over all versions from the old one.
+ *
+ * <p>The list of cuts also records losses: if a region has lost writes in another way, as by a
+ * start from older disks, it gets a {@link Cut} that reverts nothing.
  *
  * @param current the home version: the number of the last change; 0 before the first one
  * @param failovers regions whose rows were taken from them, with the version that did it. A region
- *     stays here until the heirs have received all that it wrote
+ * stays here until the heirs have received all that it wrote
  * @param leases what fences a region before its failover
  * @param cuts the open ones and the last that have ended, oldest first
- * @param standbys the choices of the regions that avoid any heirs
+ * @param standbys for each region that has any, the regions that its failover would avoid as heirs
  * @param returning the failed-over regions that keep up again, and so {@linkplain #counts count}
  */
 public record HomeVersions(
@@ -33,10 +37,16 @@ public record HomeVersions(
     SortedSet<Region> returning) {
   public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
 
-  /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
+  /**
+   * The home version of the first change. Lower numbers are taken: rows have epoch 1 at first, and
+   * epoch 2 if they name a region that was removed.
+   */
   public static final int FIRST = 3;
 
-  /** A restore of the directory skips far more versions than it loses, or a server lags behind. */
+  /**
+   * A restore of the directory raises the home version by this much. That is far more than the
+   * versions that a restore loses, or by which a server lags behind.
+   */
   public static final int SKIPPED_BY_RESTORE = 100_000;
 
   /** Far more failovers than a cluster has within the longest window of history. */
@@ -101,7 +111,10 @@ public record HomeVersions(
     return new HomeVersions(current, failovers, leases, all, standbys, returning);
   }
 
-  /** The same versions with these open failovers. Other regions lose their open cuts. */
+  /**
+   * The same versions with these open failovers. The open cuts of all other regions are removed. A
+   * region stays returning only if its failover is still the same one.
+   */
   public HomeVersions withFailovers(SortedMap<Region, Integer> open) {
     List<Cut> kept =
         cuts.stream().filter(cut -> !cut.isOpen() || open.containsKey(cut.region())).toList();
@@ -131,7 +144,10 @@ public record HomeVersions(
     return !isFailedOver(region) || returning.contains(region);
   }
 
-  /** Whether tables may have been filled and published without waiting for this region. */
+  /**
+   * Whether tables may have been filled and published without waiting for this region. DDL skips a
+   * region that is failed over, or that a home has barred from inheriting its rows.
+   */
   public boolean mayHaveMissedFences(Region region) {
     return isFailedOver(region)
         || (!standbys.isEmpty()
@@ -147,8 +163,9 @@ public record HomeVersions(
   }
 
   /**
-   * Whether sequences know that a region has lost writes before a time. A loss is recorded as a cut
-   * that keeps all.
+   * Whether the directory already records that a region has lost writes from before this time, so
+   * that sequences have jumped past the values that it may have forgotten. That is so if the region
+   * is failed over, or has a cut that ended at or after the time.
    */
   public boolean hasLoss(Region region, HlcTimestamp before) {
     return failovers.containsKey(region)
@@ -159,8 +176,9 @@ public record HomeVersions(
   }
 
   /**
-   * Whether a region's open failover is known to get only a part of its late writes, because it has
-   * given up an outbox or has older disks. That is recorded as a later cut that keeps all.
+   * Whether the heirs of a failed-over region are known to get only a part of its late writes,
+   * because the region has given up an outbox or has older disks. That is recorded as an ended cut
+   * with a later version than the failover.
    */
   public boolean hasGap(Region failed) {
     int failedAt = failovers.getOrDefault(failed, Integer.MAX_VALUE);
@@ -177,7 +195,12 @@ public record HomeVersions(
     return openCuts().stream().filter(cut -> cut.region().equals(region)).findAny();
   }
 
-  /** The cuts that may have changed rows with these former homes. */
+  /**
+   * The cuts that may have changed rows with these former homes. An open cut counts if it has taken
+   * the rows from its region. An ended cut counts if it began no later than the rows' last move.
+   *
+   * @param former the rows' former homes, each with the home version at which it lost them
+   */
   public List<Cut> cutsOf(SortedMap<Region, Integer> former) {
     return former.isEmpty()
         ? List.of()
@@ -189,7 +212,10 @@ public record HomeVersions(
             .toList();
   }
 
-  /** Whether a rule has this version from a relocation. Others have version 1. */
+  /**
+   * Whether a home rule has got this version from a relocation, which gives it a home version. All
+   * other rules have version 1.
+   */
   public static boolean isOfRelocation(int ruleVersion) {
     return ruleVersion >= FIRST;
   }
@@ -206,8 +232,8 @@ public record HomeVersions(
   }
 
   /**
-   * Whether the next home does not wait for a region that lost rows at this version, because the
-   * region was failed over then or later.
+   * Whether the rows that {@code formerHome} lost at this version are served without waiting for
+   * its freeze. That is so if its open failover happened at that version or later.
    */
   public boolean isForced(Region formerHome, int version) {
     return failovers.getOrDefault(formerHome, 0) >= version;

@@ -10,9 +10,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What a table of SQL is to other tables. Servers that can't read its definition need this for
- * grants, and to refuse operations that would break a constraint. It uses names, so it survives
- * loads and restores; the directory keeps them current when a table is renamed.
+ * How a table of SQL relates to other tables, for example as an index or by a foreign key. This has
+ * nothing to do with the links between regions. Servers that can't read the table's definition need
+ * it for grants, and to refuse operations that would break a constraint. It uses names, so it
+ * survives loads and restores; the directory keeps them current when a table is renamed.
  *
  * @param owner the table whose grants apply, and with which this one is dropped
  * @param parents the tables to which its foreign keys refer, or the sources of a materialized view
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 public record Links(Kind kind, Optional<TableName> owner, SortedSet<TableName> parents) {
   public static final Links NONE = table(List.of());
 
-  /** Those of a view, type or schema. */
+  /** The links of a view, type or schema, which stores no rows. */
   public static final Links NO_ROWS = new Links(Kind.NO_ROWS, Optional.empty(), new TreeSet<>());
 
   /** What the table stores. The numbers are those of {@code isochrone.v1.TableLinks.Kind}. */
