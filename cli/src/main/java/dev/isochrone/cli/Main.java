@@ -185,7 +185,9 @@ public final class Main extends CommandGroup implements Program {
       Set.of(CommandLine.HelpCommand.class, CompletionCommand.class);
 
   /**
-   * Groups: the command's start, the line break with its indent, the rest, and a space after it.
+   * Matches a quoted command, such as {@code 'isochrone region list'}, that a line break of the
+   * help has cut in two. The groups are the command's start, the line break with its indent, the
+   * rest of the command, and a space after it.
    */
   private static final Pattern WRAPPED_COMMAND =
       Pattern.compile(" ('isochrone[^'\\r\\n]*?) *(\\R *)([^']*'\\S*)( )?");
@@ -210,7 +212,10 @@ public final class Main extends CommandGroup implements Program {
                 args));
   }
 
-  /** It halts, because an orderly stop may need the memory or the thread that is gone. */
+  /**
+   * Logs the death of a thread, and ends the process if that is fatal. It halts instead of exiting,
+   * because an orderly stop may need the memory or the thread that is gone.
+   */
   private static void onDeath(Thread thread, Throwable fault) {
     try {
       LoggerFactory.getLogger(Main.class).error("thread {} has died", thread.getName(), fault);
@@ -321,7 +326,10 @@ public final class Main extends CommandGroup implements Program {
         .registerConverter(Consistency.class, LevelOption::consistency);
   }
 
-  /** Picocli would wrap long examples, and a shell would take their rest for another command. */
+  /**
+   * Prints the examples of a help text unwrapped. Picocli would wrap long ones, and a shell would
+   * take their rest for another command.
+   */
   private static String examples(CommandLine.Help help) {
     return Arrays.stream(help.commandSpec().usageMessage().footer())
         .map(example -> example + System.lineSeparator())

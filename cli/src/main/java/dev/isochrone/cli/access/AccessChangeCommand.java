@@ -29,8 +29,9 @@ abstract class AccessChangeCommand extends ClientCommand {
   }
 
   /**
-   * Unlike a new table, a revoked right is a danger until every node has it, so the exit code says
-   * so.
+   * Waits until the nodes have the change, and adds the result to the output. Returns {@code LATER}
+   * if some node has not confirmed it: unlike a new table, a revoked right is a danger until every
+   * node has it.
    */
   static ExitCode awaitNodes(IsochroneClient client, Access.Change change, CommandOutput result)
       throws InterruptedException {

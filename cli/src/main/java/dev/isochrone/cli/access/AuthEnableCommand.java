@@ -74,7 +74,10 @@ final class AuthEnableCommand extends ClientCommand {
     return exit;
   }
 
-  /** Adds the losses to the output. Returns whether all nodes know of none. */
+  /**
+   * Adds to the output which callers would lose which rights. Returns true only if there are none,
+   * and every node has answered completely.
+   */
   private static boolean preview(SortedMap<NodeId, Outcome<Losses>> answers, CommandOutput result) {
     SortedSet<Losses.Loss> losses = new TreeSet<>();
     SortedSet<NodeId> unsure = new TreeSet<>(answers.keySet());

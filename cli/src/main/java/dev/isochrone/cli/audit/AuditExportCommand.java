@@ -33,7 +33,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code isochrone audit export}. */
+/**
+ * {@code isochrone audit export}. Each node keeps its own audit log, as a chain of records that are
+ * linked by hashes. The cursor file has the last exported record of each node (its {@link
+ * ChainHead}), so the next export continues after it.
+ */
 @Command(
     name = "export",
     description = {
@@ -160,6 +164,8 @@ final class AuditExportCommand extends Subcommand {
     ChainHead known = heads.get(name);
     AuditDownload resumed =
         AuditDownload.open(client, node, known == null ? 0 : known.sequence(), digest);
+    // If the node has begun another chain, or has fewer records than the cursor names, its whole
+    // log is exported.
     boolean startsOver =
         known != null
             && !(known.chain().equals(resumed.chain())

@@ -24,6 +24,7 @@ final class CursorFile {
 
   static SortedMap<String, ChainHead> read(Path file) throws IOException, InputException {
     SortedMap<String, ChainHead> heads = new TreeMap<>();
+    // An editor may have added the byte order mark of UTF-8.
     String text =
         Files.readString(file, StandardCharsets.ISO_8859_1).replaceFirst("^\u00ef\u00bb\u00bf", "");
     for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {

@@ -66,7 +66,9 @@ final class NodeLogs {
     unreached.put(node.id().name(), refused.refusal());
   }
 
-  /** Ends with the refusal itself if all nodes gave the same final one, as for missing rights. */
+  /**
+   * Throws the refusal itself if all nodes have refused for good, as they do for missing rights.
+   */
   void throwIfAllRefused(IsochroneClient client) throws RefusedException {
     List<Refusal> refusals = List.copyOf(unreached.values());
     if (!refusals.isEmpty()

@@ -47,7 +47,7 @@ final class KeyOptions {
       description = "Replaces the regional endpoint of AWS KMS.")
   private @Nullable URI kmsEndpoint;
 
-  /** The key of one of so many backups. */
+  /** Returns the key of the backup with this index. A single {@code --key} serves all backups. */
   WrappingKey key(int index, int backups) throws InputException {
     if (keys.size() != 1 && keys.size() != backups) {
       throw new InputException("--key: give one key, or one for each backup");

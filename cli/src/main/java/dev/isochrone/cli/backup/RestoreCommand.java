@@ -144,6 +144,7 @@ public final class RestoreCommand extends ClientCommand {
       err().flush();
       Restore.Result result = restore.run();
       CommandOutput text = describe(result);
+      // If the rows of a region that was away are older than the others, transactions can be torn.
       ExitCode exit =
           result.wholeMoment().equals(result.moment())
               ? ExitCode.DONE

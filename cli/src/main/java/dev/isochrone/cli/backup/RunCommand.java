@@ -168,8 +168,8 @@ final class RunCommand extends ClientCommand {
   }
 
   /**
-   * An empty place may be a disk that is not mounted, and a new backup would hide the old one's
-   * age.
+   * Refuses to begin a new backup in an empty place under the name of a backup that has run before.
+   * The place may be a disk that is not mounted, and the new backup would hide the old one's age.
    */
   private void requireOwnName(BackupWriter.Context context, ObjectStore store)
       throws IOException, RefusedException, InputException {
@@ -185,6 +185,10 @@ final class RunCommand extends ClientCommand {
     }
   }
 
+  /**
+   * Runs rounds of the backup until all tables can be restored to {@code start}, for {@code
+   * --once}.
+   */
   private ExitCode catchUp(BackupWriter writer, HlcTimestamp start, Optional<Duration> kept)
       throws Exception {
     for (int troubled = 0; troubled < TROUBLED_ROUNDS_MAX && stop.getCount() > 0; ) {
@@ -205,7 +209,11 @@ final class RunCommand extends ClientCommand {
     return ExitCode.LATER;
   }
 
-  /** Outlasts a store or a cluster that is away. */
+  /**
+   * Runs rounds of the backup until Ctrl-C. Rounds are short until the backup is restorable and
+   * copies no table, or has problems. If the store or the cluster is away, it waits and tries
+   * again.
+   */
   private ExitCode follow(BackupWriter first, Duration length, Optional<Duration> kept)
       throws Exception {
     BackupWriter writer = first;

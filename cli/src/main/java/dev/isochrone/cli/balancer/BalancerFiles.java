@@ -19,9 +19,10 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   private static final Pattern HOST = Pattern.compile("[\\w.:\\[\\]-]+");
 
   /**
-   * A node sees only the balancer, which must therefore find vanished clients: within 14 s by its
-   * probes, and within 13 s more if it has sent data meanwhile. HAProxy's {@code tcp-ut} could
-   * replace the setting of the machine, but it also ends clients that pause reading.
+   * A note for the operator in the generated file. A node sees only the balancer, so the balancer
+   * must find vanished clients: within 14 s by its probes, and within 13 s more if it has sent data
+   * meanwhile. The second limit needs this setting of the machine. HAProxy's {@code tcp-ut} could
+   * replace it, but also ends clients that pause reading.
    */
   private static final String RETRIES_NOTE =
       "# So that a vanished client of SQL always loses its locks in 30 s, run here: sysctl net.ipv4.tcp_retries2=5";
@@ -37,7 +38,10 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
         });
   }
 
-  /** HAProxy asks each node whether it shall get connections. */
+  /**
+   * Returns the configuration for HAProxy, which asks each node over HTTP whether it shall get
+   * connections.
+   */
   String haproxy() {
     return """
     # The nodes of %s, for HAProxy 2.3 or newer.
@@ -69,7 +73,8 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   }
 
   /**
-   * The free nginx asks nothing: it avoids a node that refuses connections, and those marked here.
+   * Returns the configuration for nginx. Its free edition has no health checks: it avoids only the
+   * nodes that refuse connections, and those that this file marks as {@code down}.
    */
   String nginx() {
     return """

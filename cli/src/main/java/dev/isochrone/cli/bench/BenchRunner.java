@@ -29,7 +29,10 @@ final class BenchRunner implements AutoCloseable {
   /** The same seed in all benchmarks, so that they send the same requests. */
   private static final long SEED = 7;
 
-  /** Following more puts would make the reads a load of their own. */
+  /**
+   * How many puts per second are followed to the other region. More would make the reads a load of
+   * their own.
+   */
   private static final int LAG_SAMPLES_PER_SECOND = 50;
 
   private final BenchRows rows;

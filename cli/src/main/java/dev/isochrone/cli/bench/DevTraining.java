@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Runs {@code isochrone dev} in this JVM: a first start, and a restart with TLS as in the image.
+ * Runs {@code isochrone dev} in this JVM for {@link TrainCommand}: a first start, and a restart
+ * with TLS as in the container image.
  */
 record DevTraining(Program program, Path dir) {
   private static final List<String> STATEMENTS =

@@ -21,13 +21,17 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Reads acknowledged writes in one region until it has them. A lag ends with the first answer that
- * shows the write, so it is too long by up to one pause between reads. Thread-safe.
+ * Measures how long after its acknowledgement a write becomes readable in another region, for
+ * {@code bench --lag-to}. It repeats eventual reads in that region until one shows the write. So a
+ * measured lag is too long by up to one pause between reads. Thread-safe.
  */
 final class LagProbe {
   private static final long PAUSE_MILLIS_MIN = 5;
 
-  /** Pauses grow to this part of the lag, so that reads don't swamp a region that is behind. */
+  /**
+   * A pause between reads is the lag so far divided by this number, so that reads don't swamp a
+   * region that is behind.
+   */
   private static final int PAUSES_PER_LAG = 20;
 
   private static final int DIGITS = 3;
@@ -35,7 +39,8 @@ final class LagProbe {
   /**
    * The lags of one run.
    *
-   * @param unseen writes that were given up; {@code millis} has them with the time until then
+   * @param unseen the number of writes that did not show in time; {@code millis} has them with the
+   * time after which the probe gave up
    */
   record Lags(Histogram millis, long unseen) {}
 

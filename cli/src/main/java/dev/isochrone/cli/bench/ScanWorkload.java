@@ -61,7 +61,8 @@ final class ScanWorkload implements AutoCloseable {
             outstandingMax,
             /* keepAliveTime= */ 0,
             TimeUnit.SECONDS,
-            // A scan completes and the next one is sent shortly before its thread is free.
+            // The queue is needed because a scan completes, and the next one is sent, shortly
+            // before its thread is free.
             new ArrayBlockingQueue<>(outstandingMax),
             task -> Threads.daemon("scan", task));
     return new ScanWorkload(table, directory, scanRows, threads);
@@ -81,6 +82,7 @@ final class ScanWorkload implements AutoCloseable {
   }
 
   private int scan(Key row) throws RefusedException {
+    // A made-up resume token starts the scan after this row.
     ResumeToken resumeToken =
         new ResumeToken(
             spec.id(), ScanRange.ALL, Placement.place(directory, spec, row).orThrow().key());

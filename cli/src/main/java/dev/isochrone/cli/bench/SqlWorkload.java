@@ -85,7 +85,10 @@ final class SqlWorkload implements AutoCloseable {
     return send(UPDATE, row);
   }
 
-  /** A failure ends the benchmark, because its connection may be broken. */
+  /**
+   * Runs a statement on a thread of the pool. After any statement has failed, it throws and so ends
+   * the benchmark, because that connection may be broken.
+   */
   private CompletableFuture<?> send(String text, int row) {
     SQLException failed = failure;
     if (failed != null) {
@@ -98,7 +101,10 @@ final class SqlWorkload implements AutoCloseable {
     return CompletableFuture.runAsync(() -> run(text, row % ROWS), threads);
   }
 
-  /** pgJDBC keeps the prepared statements of a connection. */
+  /**
+   * Runs a statement on an idle connection. Preparing it each time is cheap, because pgJDBC keeps
+   * the prepared statements of a connection.
+   */
   private void run(String text, long id) {
     Connection connection = idle.remove();
     try (PreparedStatement statement = connection.prepareStatement(text)) {

@@ -153,7 +153,10 @@ final class TransferWorkload implements AutoCloseable {
     return total == expected;
   }
 
-  /** Sums the accounts at one moment. The table may also have those of an earlier benchmark. */
+  /**
+   * Sums this benchmark's accounts at one moment. It reads them by key, because the table may also
+   * have the accounts of an earlier benchmark.
+   */
   private long total() throws RefusedException {
     List<KeyForm> keys = IntStream.range(0, accounts.count()).mapToObj(accounts::key).toList();
     return client.transactAndGet(tx -> {

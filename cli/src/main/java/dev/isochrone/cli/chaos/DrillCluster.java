@@ -70,7 +70,10 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
         LocalClusterOption.commandLine());
   }
 
-  /** The same in the size that a drill names. It then has proxies only if the drill needs them. */
+  /**
+   * Creates a cluster for this drill. If the drill names a size, the cluster has that size, and has
+   * proxies only if the drill needs them.
+   */
   static DrillCluster create(Drill drill, long seed) throws IOException {
     if (drill.cluster().isEmpty()) {
       return create();
@@ -83,7 +86,10 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
         drill.needsProxies());
   }
 
-  /** The same with other regions, and servers of any build. */
+  /**
+   * Creates a cluster with these regions and servers of any build, with proxies if Toxiproxy is
+   * installed.
+   */
   static DrillCluster create(
       SortedMap<Region, List<Zone>> regions, int partitions, NodeCommandLine program)
       throws IOException {
@@ -115,7 +121,10 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
     }
   }
 
-  /** The same, with the settings for which the first drill would have to restart the nodes. */
+  /**
+   * Starts the servers like {@link #start}, already with the settings that the first drill needs.
+   * Otherwise that drill would have to restart the nodes.
+   */
   void startFor(Drill first, DrillProgressView view) throws IOException, InterruptedException {
     if (isOwn) {
       SmallOutboxes.prepare(deployment, first);

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Identifies the program that runs drills. Its version does not: all snapshots share one. */
+/**
+ * Identifies the program that runs drills by a checksum, so that stored results count only for the
+ * same program. The version would not do, because all snapshots share one.
+ */
 final class DrillSetup {
   private static final int CHECKSUM_LENGTH = 12;
 

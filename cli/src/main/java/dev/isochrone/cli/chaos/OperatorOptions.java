@@ -138,7 +138,10 @@ final class OperatorOptions {
     view.print("what happened, and the logs of the servers: " + dir);
   }
 
-  /** Runs a command in this process. No variable of the shell leads it to another cluster. */
+  /**
+   * Runs a command in this process. The defaults of its options are replaced, so that no variable
+   * of the shell leads it to another cluster.
+   */
   private static Commands.Result runCommand(
       Program program, List<String> words, List<String> endpoints) {
     StringWriter output = new StringWriter();

@@ -63,6 +63,7 @@ final class RunCommand extends Subcommand {
   public Integer call() throws Exception {
     List<Drill> wanted = drills();
     DrillProgressView view = new DrillProgressView(err(), Ticker.system());
+    // This only checks which drills can run; it starts no server.
     List<Drill> drills =
         runner.withCluster(DrillCluster::create, cluster -> selectPossible(wanted, cluster, view));
     DrillSeries series = new DrillSeries(drills, runner, seed, view, out());

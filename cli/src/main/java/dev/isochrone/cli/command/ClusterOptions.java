@@ -33,7 +33,10 @@ public final class ClusterOptions {
     return EndpointOptions.connect(config());
   }
 
-  /** The same for a caller in this region, so that the client asks that region's nodes first. */
+  /**
+   * Connects a client for a caller in this region, so that the client asks that region's nodes
+   * first.
+   */
   IsochroneClient connectFrom(Region region) throws InputException, RefusedException {
     return EndpointOptions.connect(config().withRegion(region));
   }

@@ -79,7 +79,9 @@ public final class EndpointOptions {
     return token.isInUse() ? token.applyTo(loginConfig()) : tls.applyTo(withoutCredentials());
   }
 
-  /** The same without a token, for a caller that need not have a certificate. */
+  /**
+   * Returns a client configuration without a token, for a caller that need not have a certificate.
+   */
   public ClientConfig loginConfig() throws InputException {
     return tls.applyWithOptionalCertificate(withoutCredentials());
   }

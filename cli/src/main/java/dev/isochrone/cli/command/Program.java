@@ -17,6 +17,9 @@ public interface Program {
   /** Runs a command in this process, with further settings, and returns its exit code. */
   int execute(UnaryOperator<CommandLine> settings, String... args);
 
-  /** The same for a command that is not one of the program's, given as an object for picocli. */
+  /**
+   * Like {@code execute}, but runs a command that is not one of the program's, given as an object
+   * for picocli.
+   */
   int executeOwn(Object command, UnaryOperator<CommandLine> settings, String... args);
 }

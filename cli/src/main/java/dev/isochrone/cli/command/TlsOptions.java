@@ -48,7 +48,10 @@ public final class TlsOptions {
     return client.withTls(files.get());
   }
 
-  /** The same for a caller with a token or password. */
+  /**
+   * Like {@code applyTo}, but for a caller with a token or password, who may give only the
+   * authority.
+   */
   public ClientConfig applyWithOptionalCertificate(ClientConfig client) throws InputException {
     return !ca.isEmpty() && cert.isEmpty() && key.isEmpty()
         ? client.withTlsAuthority(Path.of(ca))

@@ -47,7 +47,7 @@ public record TokenFile(Path path, boolean isNamed) {
     try {
       return config.withTokenFile(path);
     } catch (FileSystemException e) {
-      // Without the name, which may be the token itself.
+      // The message omits a name that the user gave, because it may be the token itself.
       throw new InputException(
           (isNamed ? "the file that --token-file or ISOCHRONE_TOKEN_FILE names" : path.toString())
               + " can't be read; 'isochrone login' writes it");

@@ -87,6 +87,7 @@ public final class LostCommand extends CommandGroup {
       IsochroneClient client = connect();
       List<LostTransaction> all = new ArrayList<>();
       String after = "";
+      // The list comes in pages, and ends with an empty one.
       while (all.addAll(client.lostTransactions().list(after, withSettled))) {
         after = all.get(all.size() - 1).id();
       }

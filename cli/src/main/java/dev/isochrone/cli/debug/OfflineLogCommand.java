@@ -103,7 +103,7 @@ final class OfflineLogCommand extends PrintingCommand {
     return replicas.get(partitions.indexOf(selected));
   }
 
-  /** If there is one entry more than the limit, it says where to continue. */
+  /** Prints the entries up to the limit. If there is one more, also prints where to continue. */
   private void print(OfflineReplica replica, List<LoggedEntry> loggedEntries) {
     CommandOutput result =
         new CommandOutput()

@@ -134,7 +134,10 @@ public final class DemoCommand extends Subcommand {
     }
   }
 
-  /** Starts the servers, which the cleanup stops. The data of release 0.1.0 has no controllers. */
+  /**
+   * Starts the servers, which the cleanup stops. If the directory has the data of release 0.1.0,
+   * they start without controllers, as they did then.
+   */
   private static InProcessCluster start(
       InProcessClusterConfig config, InProcessCluster.NodeOverrides overrides, Cleanup cleanup)
       throws IOException, InterruptedException {

@@ -52,7 +52,10 @@ public final class DemoTable {
         TableSpec.Versions.FIRST);
   }
 
-  /** Returns the second table in the data of release 0.1.0, whose directory is not stored. */
+  /**
+   * Returns the second table of release 0.1.0's demo. The data of that release has no stored
+   * directory, so this definition is needed to open it.
+   */
   static TableSpec profiles() {
     return new TableSpec(
         2,

@@ -119,12 +119,14 @@ abstract class RegionKeysCommand extends ClientCommand {
     return key == 0 ? "plaintext" : "key " + key;
   }
 
+  /** Formats ascending key numbers as {@code 3} or {@code 1-3}. */
   private static String range(List<Integer> keys) {
     return keys.isEmpty()
         ? "none"
         : keys.get(0) + (keys.size() == 1 ? "" : "-" + keys.get(keys.size() - 1));
   }
 
+  /** Says under which keys a node's disk may have bytes. The key number 0 stands for plaintext. */
   private static String onDisk(Row row) {
     int oldest = row.node().oldest();
     int newest = Math.max(row.node().primary(), row.region().primary());

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * declared columns. Pure.
  */
 record ConnectStruct(String name, SortedMap<String, ValueType> types) {
-  /** A field whose values differ in their types is a string. */
+  /** Describes these documents. A field whose values differ in their types becomes a string. */
   static ConnectStruct of(String name, List<Column> declared, List<Document> documents) {
     SortedMap<String, ValueType> types = new TreeMap<>();
     for (Document document : documents) {
@@ -32,7 +32,10 @@ record ConnectStruct(String name, SortedMap<String, ValueType> types) {
     return new ConnectStruct(name, types);
   }
 
-  /** The converter would read NaN and the infinities as 0. */
+  /**
+   * Returns the type of a value in the schema. NaN and the infinities are strings, because the
+   * converter would read them as 0.
+   */
   private static ValueType typeOf(Value value) {
     return value instanceof Value.Float64 number && !Double.isFinite(number.value())
         ? ValueType.STRING

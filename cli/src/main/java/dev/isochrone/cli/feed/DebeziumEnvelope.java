@@ -24,14 +24,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes changes as Debezium does with the JSON converter. Pure.
+ * Formats the changes of a table as Kafka records, in the form that Debezium writes with the JSON
+ * converter: a key, and a value with {@code before}, {@code after}, {@code source} and {@code op}.
+ * Pure.
  *
- * @param storedKey has the names that no rename changes
- * @param table has the names that SQL shows
+ * @param storedKey the key columns with their stored names, which no rename changes
+ * @param table the table with the names that SQL shows
  */
 record DebeziumEnvelope(
     String cluster, String topic, List<KeyColumn> storedKey, TableSpec table, boolean hasSchemas) {
-  /** The rows of which a record has only the key columns. */
+  /** Which rows of a change a record reduces to their key columns, to become smaller. */
   enum Omitted {
     NOTHING,
     BEFORE,
@@ -55,7 +57,10 @@ record DebeziumEnvelope(
         .anyMatch(row -> !known.isEmpty() && !known.containsAll(row.fields().keySet()));
   }
 
-  /** The key columns. Equal rows have equal bytes, and so one partition of the topic. */
+  /**
+   * Returns the record's key, which has the key columns. All changes of a row have the same bytes
+   * as key, and so reach the same partition of the topic.
+   */
   ObjectNode key(RowChange change) {
     Document key = withKey(storedKey, change, Document.EMPTY);
     if (!hasSchemas) {
@@ -119,7 +124,10 @@ record DebeziumEnvelope(
         : source.put("omitted", omitted.name().toLowerCase(Locale.ROOT));
   }
 
-  /** The schema of an envelope or its source. Transformations recognise the end of its name. */
+  /**
+   * Returns the schema of an envelope or of its source. Debezium's transformations recognise these
+   * by the end of their names.
+   */
   private ObjectNode describe(String suffix, JsonNode payload, ConnectStruct rows) {
     ObjectNode struct = DocumentJson.object().put("type", "struct").put("name", topic + suffix);
     ArrayNode fields = struct.putArray("fields");
@@ -140,7 +148,9 @@ record DebeziumEnvelope(
     return DocumentJson.object().<ObjectNode>set("schema", schema).set("payload", payload);
   }
 
-  /** A key column wins over a field of its name. */
+  /**
+   * Returns the row with its key columns added. A key column wins over a field of the same name.
+   */
   private static Document withKey(List<KeyColumn> key, RowChange change, Document row) {
     SortedMap<String, Value> fields = new TreeMap<>(row.fields());
     for (int i = 0; i < key.size(); i++) {

@@ -58,7 +58,10 @@ abstract class FollowingCommand extends ClientCommand {
     Optional<T> run() throws RefusedException, InterruptedException, InputException;
   }
 
-  /** Reports a refusal that can pass, and lets the command go on. */
+  /**
+   * Runs a read. After a refusal that can pass, prints it and returns empty, so that the command
+   * goes on.
+   */
   final <T> Optional<T> unlessPassing(Read<T> read)
       throws RefusedException, InterruptedException, InputException {
     try {

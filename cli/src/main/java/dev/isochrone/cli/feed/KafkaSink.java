@@ -50,8 +50,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends changes to a topic, in their order. It uses Kafka's transactions as a fence: a sink that
- * has stalled can't put old changes behind the newer ones of its successor. Not thread-safe.
+ * Sends a feed's changes to a Kafka topic, in their order. Each batch is one transaction of Kafka,
+ * and all sinks of a consumer group have the same transactional id. So when a new sink connects,
+ * the brokers refuse the earlier one ("fence" it), and a sink that has stalled can't put old
+ * changes behind the newer ones of its successor. Not thread-safe.
  */
 final class KafkaSink implements AutoCloseable {
   private static final String SCHEME = "kafka://";
@@ -60,10 +62,13 @@ final class KafkaSink implements AutoCloseable {
   private static final Pattern LOOPBACK =
       Pattern.compile("(localhost|\\[::1]|127(\\.\\d{1,3}){3}):\\d+");
 
-  /** Two rows of 1 MiB, which JSON makes larger. */
+  /** The limit of a request. A change has up to two rows of 1 MiB, which JSON makes larger. */
   static final int REQUEST_BYTES_MAX = 16 << 20;
 
-  /** No row shows that a key column was renamed, or that a column was dropped. */
+  /**
+   * How often the table's definition is read again. That is needed because no row shows that a key
+   * column was renamed, or that a column was dropped.
+   */
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(5);
 
   /** Failures after which a new producer can go on. */
@@ -87,8 +92,8 @@ final class KafkaSink implements AutoCloseable {
    */
   record Target(Properties settings, Optional<String> topic) {
     /**
-     * Parses {@code kafka://HOST:PORT,…/TOPIC}. The order of changes depends on settings that it
-     * fixes.
+     * Parses {@code kafka://HOST:PORT,…/TOPIC}, and adds the user's settings. Acknowledgements and
+     * idempotence can't be changed, because the order of changes depends on them.
      */
     static Target of(String address, Properties given) {
       Matcher parts = ADDRESS.matcher(address);
@@ -126,7 +131,11 @@ final class KafkaSink implements AutoCloseable {
   private boolean isFenced;
   private TimeLimit nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
 
-  /** All sinks of one group have the same id. */
+  /**
+   * Creates a sink that is not connected yet.
+   *
+   * @param id the transactional id, which is the same for all sinks of one group
+   */
   KafkaSink(Target target, String id, DebeziumEnvelope envelope, PhysicalClock clock) {
     this.target = target;
     this.envelope = envelope;
@@ -139,7 +148,10 @@ final class KafkaSink implements AutoCloseable {
     return envelope.topic();
   }
 
-  /** Takes the present columns of the table now and then, and if these changes have others. */
+  /**
+   * Reads the table's definition again, every few seconds and whenever these changes have an
+   * unknown column.
+   */
   void followColumns(IsochroneClient client, List<RowChange> changes) throws RefusedException {
     if (nextRefresh.isExpired() || envelope.isOutdatedBy(changes)) {
       nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
@@ -189,7 +201,10 @@ final class KafkaSink implements AutoCloseable {
     }
   }
 
-  /** A topic that the brokers create by themselves takes only 1 MiB in a record. */
+  /**
+   * Tries to create the topic with room for large records. A topic that the brokers create by
+   * themselves takes only 1 MiB in a record.
+   */
   private void createTopic() throws InterruptedException {
     NewTopic roomy =
         new NewTopic(topic(), Optional.empty(), Optional.empty())

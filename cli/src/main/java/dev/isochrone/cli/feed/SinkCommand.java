@@ -43,7 +43,10 @@ import picocli.CommandLine.Parameters;
 final class SinkCommand extends FollowingCommand {
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-  /** After so many, the sink reads the batch again, because the group may have been reset. */
+  /**
+   * After so many attempts to send an oversized change, the sink reads the batch again, because the
+   * group may have been reset.
+   */
   private static final int OVERSIZED_ATTEMPTS_MAX = 120;
 
   @Parameters(paramLabel = "NAME", description = "The group, from 'isochrone feed create'.")
@@ -98,7 +101,10 @@ final class SinkCommand extends FollowingCommand {
     }
   }
 
-  /** Returns whether the group has moved. */
+  /**
+   * Sends the group's next batch to Kafka, and then commits its position. Returns whether the
+   * position has advanced.
+   */
   private boolean forward(IsochroneClient client, GroupMember member, KafkaSink sink)
       throws RefusedException, InterruptedException, InputException {
     if (sink.isFenced() && !member.isAlone()) {
@@ -168,6 +174,7 @@ final class SinkCommand extends FollowingCommand {
     TableName name = client.table(feed.table().toString()).name();
     Directory directory = client.directory();
     TableSpec table = directory.table(name).orElseThrow();
+    // This process carries the rows, so it must run inside each of their residency domains.
     Set<DomainName> domains =
         feed.scope()
             .domain()

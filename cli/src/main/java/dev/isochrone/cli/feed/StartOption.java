@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 
 /** The option that says where a feed begins. */
 final class StartOption {
-  /** A token has at least 60 characters, and a time fewer. */
+  /**
+   * Tells a token from a time by its length: a token has at least 60 characters, and a time fewer
+   * than 40.
+   */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{40,}");
 
   @Option(

@@ -74,8 +74,8 @@ public final class LocalClusterOption {
   }
 
   /**
-   * The further options of so many nodes. The optimizing compiler makes work on many rows a quarter
-   * faster, but delays the start if many nodes share a core.
+   * Returns the further JVM options for a cluster of so many nodes. The optimizing compiler makes
+   * work on many rows a quarter faster, but delays the start if many nodes share a core.
    */
   static List<String> nodeOptions(int nodes, int cores) {
     return nodes <= 2 * cores ? OPTIMIZING_OPTIONS : List.of();

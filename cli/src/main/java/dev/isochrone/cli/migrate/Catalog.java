@@ -7,7 +7,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small queries about a database, which run on both sides. */
+/**
+ * Small queries about a database's catalog. They run on both sides of a migration: PostgreSQL (the
+ * source) and Isochrone (the target).
+ */
 final class Catalog {
   /** A setting of the source's sessions: an array of the schemas that the user leaves out. */
   static final String LEFT_OUT = "isochrone_migrate.left_out";
@@ -30,7 +33,10 @@ final class Catalog {
 
   private Catalog() {}
 
-  /** Takes no parameters, so the query may have the operator {@code ?}. Values must not be null. */
+  /**
+   * Returns the rows of a query as texts, none of which may be null. It binds no parameters, so the
+   * query may have the operator {@code ?}.
+   */
   static List<List<String>> rows(Connection connection, String query) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet result = statement.executeQuery(query)) {

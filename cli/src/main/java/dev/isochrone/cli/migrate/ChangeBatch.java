@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyIn;
 
 /**
- * The net effect of consecutive changes: for each whole row, how many copies its table gains or
- * loses. An update takes the old row and adds the new one, so a thousand updates of a row leave two
- * entries. Writing deletes first and inserts then, so rows can swap their unique values.
+ * The net effect of consecutive changes of the source, which is then written to the target at once.
+ * For each whole row it counts how many equal rows its table gains or loses. An update counts -1
+ * for the old row and +1 for the new one, so a thousand updates of a row leave two entries.
+ *
+ * <p>A flush first deletes rows and then inserts rows, so rows can swap their unique values.
  */
 final class ChangeBatch {
   private static final int ROWS_MAX = 10_000;
@@ -39,6 +41,7 @@ final class ChangeBatch {
   private int rowCount;
   private long heapBytes;
 
+  /** Counts a row that the table gains ({@code copies} is 1) or loses (-1). */
   void add(PublishedTable table, List<@Nullable String> row, long copies) {
     Map<List<@Nullable String>, Long> rows =
         tables.computeIfAbsent(table, any -> new LinkedHashMap<>());
@@ -57,7 +60,10 @@ final class ChangeBatch {
     }
   }
 
-  /** The present row with a key: the one that this batch adds, or else that of the target. */
+  /**
+   * Returns the present row with a key: the one that this batch adds, or else that of the target.
+   * It supplies the old row of a change that has only the key.
+   */
   List<@Nullable String> find(Target target, PublishedTable table, List<@Nullable String> key)
       throws SQLException, InputException {
     if (!byKey.containsKey(table)) {
@@ -133,7 +139,10 @@ final class ChangeBatch {
         rows.stream().flatMap(row -> positions.stream().map(row::get)).toArray());
   }
 
-  /** Scans the table once. It compares text, since json has no equality, and 1.0 equals 1.00. */
+  /**
+   * Deletes all rows that equal one of these, in one scan, and returns how many of each were
+   * deleted. It compares the rows as text, since json has no equality, and 1.0 equals 1.00.
+   */
   private static List<Map.Entry<List<@Nullable String>, Long>> deleteByValue(
       Connection target, PublishedTable table, List<List<@Nullable String>> rows)
       throws SQLException {
@@ -178,6 +187,7 @@ final class ChangeBatch {
     return line.toString();
   }
 
+  /** Formats a row as PostgreSQL prints {@code ROW(...)::text}. */
   private static String recordText(List<@Nullable String> row) {
     StringJoiner text = new StringJoiner(",", "(", ")");
     for (String value : row) {

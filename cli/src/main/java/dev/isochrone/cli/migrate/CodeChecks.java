@@ -14,14 +14,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lets the target plan the statements of the functions, and those that the source has counted in
- * {@code pg_stat_statements}. None of them runs. The target's open transaction has the schema.
+ * Checks before a migration whether Isochrone can run the application's code. Isochrone (the
+ * target) plans the statements of all functions, and the statements that PostgreSQL (the source)
+ * has counted in {@code pg_stat_statements}. None of them runs. The target's open transaction must
+ * already have the schema.
  */
 final class CodeChecks {
   private static final String VERIFY = "SELECT * FROM pg_catalog.verify_functions()";
   private static final int SHOWN_CHARACTERS_MAX = 80;
 
-  /** The application's roles can have other paths, so all schemas follow that of this session. */
+  /**
+   * Returns a search path with all of the application's schemas, those of this session's path
+   * first. It has all because the application's roles can have other paths.
+   */
   private static final String PATH =
       "SELECT coalesce(string_agg(quote_ident(nspname), ', ' ORDER BY array_position(current_schemas(false), nspname), nspname), '') FROM pg_namespace n WHERE "
           + Catalog.IS_USER_SCHEMA;
@@ -37,7 +42,11 @@ final class CodeChecks {
       Pattern.compile(
           "(?i)pg_catalog\\.|information_schema|(FROM|JOIN)\\s+pg_|pg_\\w*(wal|replication)|isochrone_migrate");
 
-  /** The statistics replace constants by parameters, also where the grammar allows none. */
+  /**
+   * The statistics replace constants by parameters, also where the grammar allows none, as in
+   * {@code interval $1} or {@code extract($1 from ...)}. This pattern and the next find such
+   * places, which are rewritten.
+   */
   private static final Pattern TYPED_LITERAL =
       Pattern.compile("(?i)\\b(interval|date|time|timestamp|timestamptz|uuid|jsonb?) (\\$\\d+)");
 
@@ -80,6 +89,8 @@ final class CodeChecks {
       return;
     }
     Set<String> reported = new HashSet<>();
+    // The columns are the function's name, the line, a code, the message, and a table whose writes
+    // can call the function.
     for (List<String> row : Catalog.rows(target, VERIFY)) {
       String table = row.get(4);
       if (!isAlsoMissingAtSource(row.get(3)) && reported.add(row.get(0))) {
@@ -98,7 +109,10 @@ final class CodeChecks {
     }
   }
 
-  /** Such a table is a temporary one, which exists only when the function runs. */
+  /**
+   * Returns whether the error names a table that the source lacks too. Such a table is a temporary
+   * one, which exists only when the function runs.
+   */
   private boolean isAlsoMissingAtSource(String message) throws SQLException {
     Matcher missing = MISSING_RELATION.matcher(message);
     return missing.matches()
@@ -138,7 +152,7 @@ final class CodeChecks {
     }
   }
 
-  /** The most frequent ones come first. */
+  /** Returns the application's statements, the most frequent first. */
   private List<String> readStatements(String schema) throws SQLException {
     try {
       return Jdbc.texts(
@@ -162,7 +176,11 @@ final class CodeChecks {
     }
   }
 
-  /** Returns false unless the source can prepare it. The target gets the source's types. */
+  /**
+   * Prepares a statement at the target, with the parameter types that the source infers, and adds a
+   * finding if the target refuses it. Returns false if it can't be checked, because the source
+   * itself can't prepare it.
+   */
   private boolean checkStatement(String query) throws SQLException {
     String sql =
         EXTRACTED_FIELD

@@ -12,7 +12,9 @@ import java.util.List;
 import org.postgresql.copy.CopyOut;
 
 /**
- * Compares each table at a snapshot of the source with the target at that snapshot's position.
+ * Compares the rows of PostgreSQL (the source) and Isochrone (the target) while the application
+ * still writes. It reads each table at a snapshot of the source. Then it lets the target follow
+ * exactly up to that snapshot's position in the WAL, and reads the table there.
  *
  * <p>Both sides print their rows with {@code COPY}. A table's digest is the sum of its rows'
  * SHA-256, so neither side sorts, equal rows don't cancel each other, and only one row is in
@@ -23,13 +25,17 @@ record Comparison(Source source, Follower follower, Progress progress) {
   private static final String SETTINGS =
       "SET timezone = 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex; SET extra_float_digits = 1; SET row_security = off; SET statement_timeout = 0";
 
+  /** The digests of one table: {@code theirs} at the source, and {@code ours} in Isochrone. */
   record Result(PublishedTable table, Digest theirs, Digest ours) {
     boolean isEqual() {
       return theirs.rows == ours.rows && theirs.copied.equals(ours.copied);
     }
   }
 
-  /** The second sum also covers the generated columns, which each side computes itself. */
+  /**
+   * The number of a table's rows, and two sums of their hashes. {@code copied} covers the copied
+   * columns. {@code all} also covers the generated columns, which each side computes itself.
+   */
   record Digest(long rows, BigInteger copied, BigInteger all) {}
 
   /** Runs after each row that is read. */
@@ -37,7 +43,10 @@ record Comparison(Source source, Follower follower, Progress progress) {
     void onRow(long rows) throws SQLException, InputException;
   }
 
-  /** A table that was truncated after the snapshot gets a new one, with the tables after it. */
+  /**
+   * Compares the tables. If a table was truncated after the snapshot, a new snapshot is taken for
+   * it and the tables after it.
+   */
   List<Result> run(SourceUrl url, Jdbc.Connector connector, List<PublishedTable> tables)
       throws SQLException, InputException, InterruptedException {
     List<Result> results = new ArrayList<>();
@@ -96,13 +105,19 @@ record Comparison(Source source, Follower follower, Progress progress) {
     return digests;
   }
 
-  /** Also notices a shutdown of the source, which waits until the slot's reader has left. */
+  /**
+   * Prints the progress. Asking for the replication slot also notices a shutdown of the source,
+   * which waits until the slot's reader has left.
+   */
   private void report(String table, long rows, String side) throws SQLException, InputException {
     progress.watchSlot(source);
     progress.print("comparing", "%s, %s rows %s".formatted(table, rows, side));
   }
 
-  /** The protocol sends each row in a message of its own. */
+  /**
+   * Reads a table and returns its digest. It relies on {@code COPY} sending each row in a message
+   * of its own.
+   */
   static Digest digest(Connection connection, PublishedTable table, RowListener listener)
       throws SQLException, InputException {
     Jdbc.execute(connection, SETTINGS);
@@ -118,6 +133,7 @@ record Comparison(Source source, Follower follower, Progress progress) {
     BigInteger copied = BigInteger.ZERO;
     BigInteger all = BigInteger.ZERO;
     for (byte[] row = out.readFromCopy(); row != null; row = out.readFromCopy()) {
+      // The generated columns come last, so cutting one field for each leaves the copied columns.
       int end = row.length;
       for (int tabs = table.generated().size(); tabs > 0 && end > 0; ) {
         tabs -= row[--end] == '\t' ? 1 : 0;

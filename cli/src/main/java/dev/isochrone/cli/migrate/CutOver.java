@@ -14,7 +14,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Stops the source's writers, and applies their last changes. Only that falls into the pause. */
+/**
+ * The last step of a migration, in which the application's writes move from PostgreSQL (the source)
+ * to Isochrone (the target). Triggers at the source, its {@code Source.Fence}, begin to refuse
+ * writes; that is the <em>pause</em>. The target then gets the last changes and the positions of
+ * the sequences, and the fence closes for good. {@code approach} does as much as possible
+ * beforehand, so that the pause is short.
+ */
 final class CutOver {
   static final String PREPARED_WRITER = "a prepared transaction";
 
@@ -65,6 +71,8 @@ final class CutOver {
       follower.confirm();
       Set<String> writers = awaitWriters();
       Duration round = follower.catchUp();
+      // A round is one catch-up. If rounds have stopped getting shorter, more of them would not
+      // shorten the pause.
       boolean isSteady = round.compareTo(previous) >= 0 && round.compareTo(ROUND_MAX) < 0;
       if (!writers.isEmpty()) {
         progress.print(
@@ -78,10 +86,11 @@ final class CutOver {
   }
 
   /**
-   * Closes the source for good. After a failure, a kill or {@link #PAUSE_MAX}, the source takes
-   * writes again.
+   * Pauses the source's writes, completes the target, and closes the source for good. After a
+   * failure, a kill or {@link #PAUSE_MAX}, the source takes writes again.
    *
-   * @param catalogVersion from before the comparison
+   * @param catalogVersion the source's catalog version from before the comparison, to notice DDL
+   * since then
    */
   void run(String catalogVersion) throws SQLException, InputException, InterruptedException {
     target.setTimeout(TARGET_SILENCE_MAX);
@@ -111,7 +120,7 @@ final class CutOver {
     }
   }
 
-  /** Opens the source, unless it has moved. */
+  /** Lets the source take writes again, unless it has already been closed for good. */
   private synchronized void cancel() {
     isCancelled = true;
     try {
@@ -129,7 +138,10 @@ final class CutOver {
     source.setFence(fence);
   }
 
-  /** Holds the monitor, so that Ctrl-C can't end the process between the decision and its line. */
+  /**
+   * Closes the source for good, and tells the user to switch. It holds the monitor, so that Ctrl-C
+   * can't end the process between the decision and its printed line.
+   */
   private synchronized void switchOver(Duration start) throws SQLException {
     setFence(Source.Fence.MOVED);
     long millis = progress.elapsed().minus(start).toMillis();

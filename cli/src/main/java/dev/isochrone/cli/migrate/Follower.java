@@ -16,8 +16,12 @@ import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
 
 /**
- * Applies the source's changes to the copied tables. One transaction of the target has many of the
- * source, and never a part of one; a huge one passes through in batches.
+ * Reads the changes of PostgreSQL (the source) from its logical replication stream, and applies
+ * them to the tables that Isochrone (the target) has already copied. Positions are those of the
+ * source's WAL.
+ *
+ * <p>One transaction of the target can have many transactions of the source, but never a part of
+ * one. A huge transaction passes through in several batches within one transaction of the target.
  */
 final class Follower {
   private static final Duration POLL = Duration.ofMillis(10);
@@ -33,7 +37,10 @@ final class Follower {
   /** The transaction that the stream is in. Between calls, none of its changes has been read. */
   private Optional<PgOutput.Begin> current = Optional.empty();
 
-  /** By the source's clock, all earlier commits are read, and applied. Unknown at first. */
+  /**
+   * A time of the source's clock: all earlier commits have been read from the stream. {@code
+   * appliedUntil} is the time before which they have also been applied. Both are unknown at first.
+   */
   private Optional<Instant> readUntil = Optional.empty();
 
   private Optional<Instant> appliedUntil = Optional.empty();
@@ -122,6 +129,8 @@ final class Follower {
       target.truncate(truncate.tables());
     } else if (message instanceof PgOutput.Commit commit) {
       current = Optional.empty();
+      // Changes that are only in the batch can wait for later ones. Once the target has an open
+      // transaction, it commits at the first end of a source's transaction.
       if (target.isInTransaction()) {
         commit(commit.position());
       }
@@ -134,7 +143,10 @@ final class Follower {
     appliedUntil = readUntil;
   }
 
-  /** Lets the source forget what is applied, once that is in all regions. */
+  /**
+   * Waits until all regions have what is applied, and then lets the source discard its WAL up to
+   * there.
+   */
   void confirm() throws SQLException {
     target.replicate();
     LogSequenceNumber position = LogSequenceNumber.valueOf(target.checkpoint().position());

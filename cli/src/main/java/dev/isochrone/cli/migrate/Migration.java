@@ -11,8 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One run of a migration. All durable state is in the two databases, and each attempt begins by
- * reading it, so a transient failure and a kill take the same path.
+ * One run of {@code isochrone migrate}, which moves a database from PostgreSQL (the source) to
+ * Isochrone (the target). It creates the schema, copies the tables, and follows the source's
+ * changes through a replication slot of PostgreSQL. For the cut-over it compares the rows, and
+ * closes the source's <em>fence</em>: triggers that can refuse all writes.
+ *
+ * <p>All durable state is in the two databases, and each attempt begins by reading it, so a
+ * transient failure and a kill take the same path.
  *
  * <pre>
  * target's progress   source's fence   next step
@@ -41,7 +46,8 @@ final class Migration {
   private final Goal goal;
 
   /**
-   * Until a run has reached its databases, a failure is more likely a wrong address than an outage.
+   * Whether this run has reached its databases. Until then, a failure is more likely a wrong
+   * address than an outage, and is not retried.
    */
   private boolean hasConnected;
 
@@ -111,7 +117,10 @@ final class Migration {
     }
   }
 
-  /** A new run that ends the migration displaces the working one, which then waits here. */
+  /**
+   * Takes the source's lock, which admits one run at a time. A new run with {@code --cut-over} or
+   * {@code --abandon} takes it from the working run, which then waits here.
+   */
   private void lock(Source source) throws SQLException, InterruptedException {
     hasSeenMigration |= source.migrationId().isPresent();
     while (!source.tryLock()) {
@@ -165,6 +174,8 @@ final class Migration {
       freeSlot(source);
       source.dropSlot();
       Jdbc.execute(source.connection(), "DROP PUBLICATION IF EXISTS isochrone_migrate");
+      // If the target has no progress of this migration, an earlier run may have dropped it
+      // already. The target must then have all of the source's tables.
       if (target.identity().map(Target.Identity::migrationId).equals(source.migrationId())) {
         target.dropProgress();
       } else if (!target.tables().containsAll(source.fencedTables())) {
@@ -258,7 +269,11 @@ final class Migration {
     } while (goal == Goal.FOLLOW);
   }
 
-  /** Holds the target at a snapshot of the source, whose application goes on writing. */
+  /**
+   * Compares all rows, and returns whether they are equal. Meanwhile the target stays at a snapshot
+   * of the source, whose application goes on writing. If they are equal, it also fills the
+   * materialized views.
+   */
   private boolean compare(Source source, Follower follower, List<PublishedTable> tables)
       throws SQLException, InputException, InterruptedException {
     progress.print("comparing", "all rows, once the source's open transactions have ended");
@@ -297,7 +312,9 @@ final class Migration {
     return true;
   }
 
-  /** Finds DDL, of which the stream says nothing. */
+  /**
+   * Fails if DDL has changed the source's schema. The replication stream says nothing about DDL.
+   */
   private void checkSchema(Source source, Target target)
       throws SQLException, InputException, IOException {
     String version = source.catalogVersion();

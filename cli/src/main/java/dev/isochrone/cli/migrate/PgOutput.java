@@ -53,7 +53,11 @@ final class PgOutput {
     }
   }
 
-  /** A row without its generated columns, and without the large values that an update has kept. */
+  /**
+   * A row as the stream sends it, without its generated columns. The large values that an update
+   * has kept are missing too; {@code unchanged} has their positions, and {@code over} takes them
+   * from the old row.
+   */
   private record Tuple(List<@Nullable String> values, List<Integer> unchanged) {
     List<@Nullable String> over(List<@Nullable String> old) {
       List<@Nullable String> row = new ArrayList<>(values);
@@ -91,7 +95,10 @@ final class PgOutput {
     };
   }
 
-  /** Each row follows a letter: O for a whole old one, K for an old key, N for the new one. */
+  /**
+   * Decodes an insert, update or delete. Each row follows a letter: O for a whole old one, K for an
+   * old key, N for the new one.
+   */
   private Message change(byte kind, ByteBuffer in) throws InputException {
     PublishedTable table = table(in);
     byte version = in.get();
@@ -139,6 +146,10 @@ final class PgOutput {
     return new Truncate(truncated);
   }
 
+  /**
+   * Decodes the description of a table, and fails unless its columns and its replica identity are
+   * as expected. The identity {@code f} is FULL, and {@code d} is the primary key.
+   */
   private Description checkRelation(ByteBuffer in) throws InputException {
     PublishedTable table = table(in);
     String name = name(in) + "." + name(in);

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lists what would stop a migration, or differ after it. It only reads the source. The target
- * judges the schema, the functions and the statements itself, in a transaction that is rolled back.
+ * Lists what would stop a migration from PostgreSQL (the source) to Isochrone (the target), or
+ * differ after it. It only reads the source. The target judges the schema, the functions and the
+ * statements itself, in a transaction that is rolled back.
  */
 final class Preflight {
   private static final int VERSION_MIN = 12;
@@ -79,7 +80,8 @@ final class Preflight {
   }
 
   private Optional<Finding> checkTarget() throws SQLException {
-    // Temporary tables need the same format level as the rollback of DDL.
+    // A temporary table needs the same format level as the rollback of DDL, so creating one tests
+    // for that level.
     if (SchemaRestore.attempt(target, "SHOW isochrone.consistency; CREATE TEMP TABLE probe (a int)")
         .isPresent()) {
       return Optional.of(
@@ -141,7 +143,10 @@ final class Preflight {
     return Ascii.toLowerCase(locale).replaceAll("[-_.]", "").replace("posix", "c");
   }
 
-  /** The dump has turned {@code row_security} off, so a query fails if a policy applies to it. */
+  /**
+   * Reports the tables in which a policy would hide rows from this user. The dump has turned {@code
+   * row_security} off, so a query fails if a policy applies to it.
+   */
   private void checkRowSecurity() throws SQLException {
     for (String table : Jdbc.texts(target, Catalog.relationsWhere("relrowsecurity"))) {
       SchemaRestore.attempt(target, "SELECT FROM " + table)

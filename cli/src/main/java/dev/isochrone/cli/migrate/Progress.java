@@ -24,7 +24,10 @@ final class Progress {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final long WAL_WARNING_BYTES = 1L << 30;
 
-  /** A lack of memory, or an object in the wrong state, can pass or stay. */
+  /**
+   * The SQLSTATEs of failures that may or may not pass: a lack of memory, or an object in the wrong
+   * state. They are retried only a few times.
+   */
   private static final Set<String> DOUBTFUL_STATES = Set.of("53200", "55000");
 
   private static final int DOUBTFUL_RETRIES_MAX = 3;
@@ -51,6 +54,7 @@ final class Progress {
     return elapsed().minus(since).compareTo(span) >= 0;
   }
 
+  /** Returns whether it is time for another line of progress. */
   boolean isDue() {
     return hasPassed(INTERVAL, lastLine);
   }
@@ -99,7 +103,10 @@ final class Progress {
             kept));
   }
 
-  /** The target has all commits before this position, and before this time of the source. */
+  /**
+   * Prints how far the target is behind. It has all commits before this position, and before this
+   * time of the source.
+   */
   void lag(String phase, Source source, long position, Instant appliedUntil)
       throws SQLException, InputException {
     Source.Slot slot = watchSlot(source);
@@ -113,7 +120,10 @@ final class Progress {
         Map.of("changes", changes, "lag_millis", millis, "lag_bytes", bytes, "slot_bytes", kept));
   }
 
-  /** Returns the slot, and warns each time that its WAL has doubled. */
+  /**
+   * Returns the source's replication slot, and fails if it is gone. Warns when the WAL that it
+   * keeps reaches 1 GiB, and each time that has doubled.
+   */
   Source.Slot watchSlot(Source source) throws SQLException, InputException {
     Source.Slot slot =
         source

@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of the source. All names are quoted.
+ * A table of the PostgreSQL database that is migrated. All names are quoted.
  *
- * @param columns without the generated ones, which the target computes
- * @param generated the names of those
- * @param rowsEstimate from the source's statistics
+ * @param columns without the generated ones, which Isochrone computes itself
+ * @param generated the names of the generated columns
+ * @param rowsEstimate from PostgreSQL's statistics
  */
 record PublishedTable(
     long oid,
@@ -21,7 +21,10 @@ record PublishedTable(
     long rowsEstimate,
     List<PublishedTable.Column> columns,
     List<String> generated) {
-  /** The key is the primary key, or else a unique index without nulls. A table may have none. */
+  /**
+   * A column. The table's key is its primary key, or else a unique index without nulls. A table may
+   * have none.
+   */
   record Column(String name, String type, long typeOid, boolean isInKey) {}
 
   private static final String COLUMNS =

@@ -35,7 +35,10 @@ record SchemaDump(List<Step> steps) {
   private static final Pattern HEADING =
       Pattern.compile("-- Name: (.*); Type: (.*); Schema: (.*); Owner: .*", Pattern.DOTALL);
 
-  /** What a running migration changes at the source. */
+  /**
+   * Matches the statements about what a running migration has itself changed at the source. They
+   * are left out of the dump.
+   */
   private static final Pattern OF_MIGRATION =
       Pattern.compile(
           "CREATE TRIGGER isochrone_migrate .*|ALTER TABLE .* (TRIGGER isochrone_migrate|REPLICA IDENTITY (FULL|NOTHING|USING INDEX .*))");
@@ -135,7 +138,10 @@ record SchemaDump(List<Step> steps) {
         steps.stream().filter(step -> !OF_MIGRATION.matcher(step.sql()).matches()).toList());
   }
 
-  /** A line for each statement: a hash, and the subject. Another pg_dump can give other lines. */
+  /**
+   * Returns a line for each statement: its hash and its subject. Comparing two fingerprints shows
+   * DDL. Another version of pg_dump can give other lines.
+   */
   String fingerprint() {
     return steps.stream()
         .map(step ->

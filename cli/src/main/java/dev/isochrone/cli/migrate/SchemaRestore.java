@@ -42,6 +42,7 @@ final class SchemaRestore {
             .collect(Collectors.toSet());
     String refused = "";
     for (Step step : steps) {
+      // An object that could not be created can't get its owner; that needs no second finding.
       if (step.subject().equals(refused) && OWNER.matcher(step.sql()).matches()) {
         continue;
       }
@@ -56,6 +57,7 @@ final class SchemaRestore {
     return findings;
   }
 
+  /** Limits the dump's settings to the transaction. */
   private static String withLocalSettings(String sql) {
     return sql.replaceFirst("^SET (?=\\w+ =)", "SET LOCAL ")
         .replaceFirst("^(SELECT pg_catalog.set_config.*)false", "$1true");
@@ -82,6 +84,12 @@ final class SchemaRestore {
     return answer;
   }
 
+  /**
+   * Turns the target's error or warning about a statement into a finding, and decides whether it
+   * blocks the migration.
+   *
+   * @param runsAsOwner whether the object is a SECURITY DEFINER function
+   */
   private static Finding judge(Step step, SQLException answer, boolean runsAsOwner) {
     Matcher owner = OWNER.matcher(step.sql());
     Matcher role = MISSING_ROLE.matcher(describe(answer));

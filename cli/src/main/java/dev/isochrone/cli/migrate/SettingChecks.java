@@ -6,9 +6,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Names the source's stored settings that the target lacks. Their values can be secrets. */
+/**
+ * Names the stored settings of PostgreSQL (the source) that Isochrone (the target) lacks. It never
+ * prints their values, which can be secrets.
+ */
 final class SettingChecks {
-  /** The name, the role or nothing, and the value. */
+  /**
+   * Lists the settings of {@code ALTER DATABASE} and {@code ALTER ROLE}: the name, the role or an
+   * empty text, and the value.
+   */
   private static final String STORED =
       """
       SELECT lower(split_part(s, '=', 1)), coalesce(r.rolname::text, ''), substr(s, strpos(s, '=') + 1)
@@ -16,7 +22,10 @@ final class SettingChecks {
       WHERE setdatabase = 0 OR datname = current_database()
       """;
 
-  /** The driver overrides TimeZone, but initdb gives log_timezone the same value. */
+  /**
+   * Adds the server-wide settings that matter to an application. The time zone is read from
+   * log_timezone: the driver overrides TimeZone, but initdb gives both the same value.
+   */
   private static final String OF_SERVER =
       """
       UNION ALL SELECT lower(name), '', reset_val FROM pg_settings

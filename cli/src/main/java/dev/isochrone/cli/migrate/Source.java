@@ -11,19 +11,29 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The objects of a migration at the source: a slot, a publication, and a trigger on each table. All
- * are changed through one connection that holds an advisory lock, so a run that has lost the lock
- * changes nothing.
+ * The PostgreSQL database that is migrated, and the objects that the migration creates there: a
+ * replication slot, a publication, and a trigger on each table. The triggers are the {@code Fence},
+ * which stops the application's writes at the cut-over.
+ *
+ * <p>All objects are changed through one connection that holds an advisory lock, so a run that has
+ * lost the lock changes nothing.
  */
 final class Source implements AutoCloseable {
-  /** What the triggers do with a write. The body of their function is the durable state. */
+  /**
+   * What the triggers do with a write: {@code OPEN} lets it pass, {@code PAUSED} refuses it during
+   * the cut-over, and {@code MOVED} refuses it for good. All triggers call one function, whose body
+   * is the durable state.
+   */
   enum Fence {
     OPEN("RETURN NULL"),
 
     /**
-     * Ends with the run's connection, which holds a lock and alone can decide the switch. A writer
-     * can have cached this body from before the switch, so it also checks that the body is current.
-     * {@code xmax} shows a replacement even to an older snapshot.
+     * Refuses writes only as long as the migrating run's connection lives. That connection holds
+     * the pause's advisory lock, and alone can decide the switch. So a writer that gets the lock
+     * may pass.
+     *
+     * <p>A writer can have cached this body from before the switch to {@code MOVED}, so it also
+     * checks that the body is current. {@code xmax} shows a replacement even to an older snapshot.
      */
     PAUSED(
         """
@@ -68,8 +78,9 @@ final class Source implements AutoCloseable {
       "(SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = 'isochrone_migrate')";
 
   /**
-   * Holds for a relation {@code c} whose updates PostgreSQL refuses with {@code REPLICA IDENTITY
-   * FULL}, because a publication lacks a column. None can have a virtual one.
+   * Holds for a relation {@code c} that must be followed by its key. With {@code REPLICA IDENTITY
+   * FULL}, PostgreSQL would refuse its updates, because a publication lacks one of its columns. No
+   * publication can have a virtual column.
    */
   static final String NEEDS_KEY =
       """
@@ -93,8 +104,10 @@ final class Source implements AutoCloseable {
       "(SELECT tgrelid FROM pg_trigger WHERE tgname = 'isochrone_migrate')";
 
   /**
-   * The trigger's argument remembers the replica identity: its kind, or the oid of its index. A
-   * partitioned table has no rows to publish, but its statements fire only its own trigger.
+   * Returns, for each table without the trigger, the statements that add the trigger and publish
+   * the table. The trigger's argument remembers the former replica identity: its kind, or the oid
+   * of its index. A partitioned table has no rows to publish, but needs the trigger, because its
+   * statements fire only its own.
    */
   private static final String PUBLISH =
       """
@@ -121,7 +134,10 @@ final class Source implements AutoCloseable {
       WHERE tgfoid = to_regprocedure('isochrone_migrate.fence()')\
       """;
 
-  /** Rows of pg_class count by their content, because TRUNCATE writes them too. */
+  /**
+   * Hashes the versions ({@code xmin}) of the catalog's rows that DDL writes. Rows of pg_class
+   * count by their content instead, because TRUNCATE writes them too.
+   */
   private static final String CATALOG_VERSION =
       "WITH c AS "
           + Catalog.RELATIONS
@@ -295,7 +311,10 @@ final class Source implements AutoCloseable {
         .orElse(Fence.OPEN);
   }
 
-  /** Binds each transaction that locks a table afterwards. {@link #writers} lists the others. */
+  /**
+   * Changes what the triggers do. That binds each transaction that locks a table afterwards. {@link
+   * #writers} lists the transactions that may have passed before.
+   */
   void setFence(Fence fence) throws SQLException {
     if (fence == Fence.PAUSED
         && !Jdbc.hasRows(connection, "SELECT 1 WHERE pg_try_advisory_lock" + PAUSE_LOCK)) {

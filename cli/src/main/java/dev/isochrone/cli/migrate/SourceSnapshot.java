@@ -7,7 +7,7 @@ import org.postgresql.replication.LogSequenceNumber;
 
 /**
  * A snapshot of the source that has exactly the commits before a position in the WAL. Only a new
- * slot gives such a pair, so it holds a temporary one.
+ * replication slot gives such a pair, so the connection {@code exporter} holds a temporary one.
  */
 record SourceSnapshot(Connection exporter, long position, String name) implements AutoCloseable {
   /** Waits for the transactions that are writing at the source. */

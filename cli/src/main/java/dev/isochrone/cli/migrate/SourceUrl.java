@@ -31,7 +31,7 @@ final class SourceUrl {
 
   /**
    * Makes the text of values exact and equal on all connections, and turns the role's timeouts off.
-   * Older versions lack the last two.
+   * The last two timeouts are set by a query, because older versions of PostgreSQL lack them.
    */
   private static final String SETTINGS =
       """
@@ -50,7 +50,7 @@ final class SourceUrl {
     this(url, environment, List.of());
   }
 
-  /** The same for a database of which some schemas are left out. */
+  /** Parses the address of a database of which some schemas are left out. */
   SourceUrl(String url, Map<String, String> environment, List<String> leftOut)
       throws InputException {
     this.leftOut = List.copyOf(leftOut);

@@ -11,9 +11,12 @@ import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyOut;
 
 /**
- * Copies the missing tables at one snapshot. A table is one transaction, which the target loads in
- * blocks. If that fails, each of its chunks gets a transaction, and a further failure repeats only
- * that chunk. The loss of the snapshot repeats a table.
+ * Copies the tables that Isochrone (the target) still lacks from one snapshot of PostgreSQL (the
+ * source). Rows are read in chunks.
+ *
+ * <p>At first, a whole table is one transaction, which the target loads in blocks. If that fails,
+ * the table is read again and each chunk gets its own transaction, so a further failure repeats
+ * only that chunk. If the snapshot is lost, the next attempt repeats the table.
  */
 record TableCopy(Source source, Target target, Progress progress) {
   private static final int CHUNK_ROWS_MAX = 10_000;
@@ -53,10 +56,14 @@ record TableCopy(Source source, Target target, Progress progress) {
     }
   }
 
-  /** The target's checkpoint must be at the snapshot's position. */
+  /**
+   * Copies the tables after those that the target's checkpoint counts. That checkpoint must be at
+   * the snapshot's position.
+   */
   void run(Connection reader, SourceSnapshot snapshot, List<PublishedTable> tables)
       throws SQLException, InputException, InterruptedException {
     int first = target.checkpoint().copiedTables();
+    // An interrupted attempt may have left chunks of an older snapshot.
     if (Jdbc.hasRows(
         target.transaction(), "SELECT 1 FROM " + tables.get(first).name() + " LIMIT 1")) {
       target.truncate(tables.subList(first, tables.size()));
@@ -102,7 +109,10 @@ record TableCopy(Source source, Target target, Progress progress) {
     }
   }
 
-  /** Frees the table after its last line, because the target's commit can take minutes. */
+  /**
+   * Returns the next line, or null after the last. It then commits at once to free the source's
+   * table, because the target's commit can take minutes.
+   */
   private static byte @Nullable [] readLine(Connection reader, CopyOut lines) throws SQLException {
     byte[] line = lines.readFromCopy();
     if (line == null) {
@@ -111,6 +121,10 @@ record TableCopy(Source source, Target target, Progress progress) {
     return line;
   }
 
+  /**
+   * Commits a chunk exactly once: after a failure, it repeats the chunk only if that has not
+   * committed.
+   */
   private void writeOnce(PublishedTable table, List<byte[]> chunk)
       throws SQLException, InputException, InterruptedException {
     do {

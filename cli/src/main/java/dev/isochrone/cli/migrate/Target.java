@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyIn;
 
 /**
- * Writes to Isochrone. Each transaction also replaces the token in the one row of {@code
- * isochrone_migrate.progress}, and fails unless it finds the token of its predecessor. That reveals
+ * The Isochrone database into which a migration writes. The one row of {@code
+ * isochrone_migrate.progress} has the {@code Checkpoint}, which commits together with the migrated
+ * rows, and a token.
+ *
+ * <p>The token is a random id of this run and the number of its commits. Each transaction fails
+ * unless it finds the token of its predecessor, and replaces it by the next one. That reveals
  * another run, a failover that lost commits, and the outcome of a commit without an answer.
  */
 final class Target implements AutoCloseable {
@@ -24,7 +28,10 @@ final class Target implements AutoCloseable {
    */
   record Checkpoint(long position, int copiedTables) {}
 
-  /** What a migration fixes when it begins. */
+  /**
+   * What a migration fixes when it begins: the id that both databases store, and the fingerprint of
+   * the source's schema.
+   */
   record Identity(String migrationId, String fingerprint) {}
 
   private final Jdbc.Connector connector;
@@ -39,7 +46,10 @@ final class Target implements AutoCloseable {
     connection = open(connector);
   }
 
-  /** The source has already run its triggers, cascades and policies. */
+  /**
+   * Connects with triggers, cascades and policies turned off, because the source has already run
+   * them.
+   */
   private static Connection open(Jdbc.Connector connector) throws SQLException, InputException {
     Connection opened = connector.open();
     Jdbc.execute(
@@ -147,14 +157,20 @@ final class Target implements AutoCloseable {
     }
   }
 
-  /** What became of a transaction that reported a failure. */
+  /**
+   * What became of a transaction that reported a failure. {@code SUPERSEDED} means that a failover
+   * or another run has changed the token.
+   */
   enum Outcome {
     COMMITTED,
     ROLLED_BACK,
     SUPERSEDED
   }
 
-  /** Connects anew after a failed transaction that would have kept the checkpoint. */
+  /**
+   * Connects anew after a failed transaction, and reads the token to learn its outcome. That
+   * transaction must not have advanced the checkpoint.
+   */
   Outcome recover() throws SQLException, InputException {
     connection.close();
     isInTransaction = false;
@@ -168,7 +184,10 @@ final class Target implements AutoCloseable {
     return found.equals(token(commits)) ? Outcome.ROLLED_BACK : Outcome.SUPERSEDED;
   }
 
-  /** Reads the texts of a row. Unlike a write, it leaves the next commit to the caller's choice. */
+  /**
+   * Reads the row with this key, as texts. Unlike a write, finding a row does not set {@code
+   * isInTransaction}, so the caller can still choose when to commit.
+   */
   Optional<List<@Nullable String>> read(PublishedTable table, List<@Nullable String> key)
       throws SQLException {
     // The driver may fetch other types than text in binary, and print them in its own way.

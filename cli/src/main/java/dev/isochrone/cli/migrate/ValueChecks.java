@@ -13,9 +13,10 @@ import java.util.stream.IntStream;
  */
 final class ValueChecks {
   /**
-   * Lists the conditions that such rows meet, for the table whose OID replaces {@code $1}. {@code
-   * part} descends through domains, composite types and arrays; a test of an element stands between
-   * its {@code prefix} and {@code suffix}.
+   * A query that lists, for the table whose OID replaces {@code $1}, pairs of an SQL condition and
+   * a problem. A row that meets the condition would be refused. {@code part} descends through
+   * domains, composite types and arrays; a test of an element stands between its {@code prefix} and
+   * {@code suffix}.
    */
   private static final String CONDITIONS =
       """

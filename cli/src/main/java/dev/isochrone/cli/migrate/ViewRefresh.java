@@ -8,9 +8,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Fills the materialized views that have rows at the source. */
+/**
+ * Fills those materialized views in Isochrone (the target) that have rows in PostgreSQL (the
+ * source).
+ */
 final class ViewRefresh {
-  /** Each comes after those that its query names. */
+  /**
+   * Lists the views so that each comes after those that its query names. It sorts by the number of
+   * relations that a view reads, directly or not.
+   */
   private static final String VIEWS =
       """
       WITH RECURSIVE reads(view, relation) AS (
@@ -33,7 +39,9 @@ final class ViewRefresh {
   private ViewRefresh() {}
 
   static void run(Connection source, Connection target) throws SQLException {
-    // The driver overrides the zone of each session, but initdb gives log_timezone the server's.
+    // The views are computed in the first time zone that is found: the one stored for the target's
+    // database, for the source's, or that of the source's server. The driver overrides the zone of
+    // each session, but initdb gives log_timezone the server's.
     List<String> zones = new ArrayList<>(Jdbc.texts(target, STORED_ZONE));
     zones.addAll(Jdbc.texts(source, STORED_ZONE));
     zones.addAll(Jdbc.texts(source, "SHOW log_timezone"));
@@ -46,7 +54,8 @@ final class ViewRefresh {
         Jdbc.execute(target, "REFRESH MATERIALIZED VIEW " + view);
         postponed = 0;
       } catch (SQLException e) {
-        // A view can also read another one through a function.
+        // A view can also read another one through a function, which the order misses. It is then
+        // tried again after the others, until a whole pass fills none.
         if (!NOT_POPULATED.equals(e.getSQLState()) || postponed++ == due.size()) {
           throw new SQLException(
               "can't refresh " + view + ": " + e.getMessage(), SqlConnections.stateOf(e), e);

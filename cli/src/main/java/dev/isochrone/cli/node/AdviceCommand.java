@@ -59,7 +59,8 @@ public final class AdviceCommand extends ClientCommand {
   }
 
   /**
-   * Without one region there is no advice at all: a deployment would shrink it to its first size.
+   * Returns a region's report, and fails if it has no advice. The command then prints no advice at
+   * all, because a deployment would shrink a region that the advice omits to its first size.
    */
   private static NodeReport ask(IsochroneClient client, Region region) throws RefusedException {
     NodeReport report = client.moves().nodes(region);
@@ -74,7 +75,8 @@ public final class AdviceCommand extends ClientCommand {
   }
 
   /**
-   * Deployments have the same number of nodes in all zones, and keep a node until it is drained.
+   * Converts a region's advice for Terraform and the chart. They have the same number of nodes in
+   * all zones, so the greatest advice counts. They keep a node until it is drained.
    */
   private static Map<String, Object> toDeploymentInput(NodeReport report, List<Row> zones) {
     int nodesPerZone = zones.stream().mapToInt(zone -> zone.advice().advised()).max().orElseThrow();

@@ -29,12 +29,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Moves everything away from a node, and waits for the end. Options and flow of two commands. */
+/**
+ * The options and the flow of {@code node drain} and {@code node replace}: moves all replicas away
+ * from a node, and waits for the end.
+ */
 final class MoveRunner {
   private static final long PAUSE_MILLIS = 200;
   private static final int PAUSES_PER_PROGRESS = 25;
 
-  /** About a minute, which is longer than any election. */
+  /**
+   * The command gives up after so many progress reports in a row in which a moving partition has no
+   * leader. That is about a minute, which is longer than any election.
+   */
   private static final int REPORTS_WITHOUT_LEADER_MAX = 12;
 
   @Mixin private ClusterOptions cluster = new ClusterOptions();

@@ -63,7 +63,9 @@ public final class TableColumns<T> {
     return cells(row, TableName::toString);
   }
 
-  /** The same, with these labels in the place of the names of tables. */
+  /**
+   * Returns the cells of a row of the text, with these labels in the place of the names of tables.
+   */
   List<String> cells(T row, Function<TableName, String> labels) {
     return cells.stream().map(cell -> OutputValue.text(cell.apply(row), labels)).toList();
   }

@@ -25,7 +25,9 @@ record CopyWarnings(
     List<TableName> allRowsLost,
     List<TableName> fewerCopies,
     List<TableName> withoutHeir) {
-  /** Concludes from a directory that still has the region; otherwise there are no warnings. */
+  /**
+   * Finds the warnings in a directory. There are none if the directory no longer has the region.
+   */
   static CopyWarnings of(Directory directory, RemovalOrder order) {
     Region region = order.region();
     List<Region> others =
@@ -37,6 +39,8 @@ record CopyWarnings(
     List<TableName> fewerCopies = new ArrayList<>();
     for (TableSpec table : directory.tables().values()) {
       Copies copies = table.placement().copies();
+      // Skips the tables that every region stores whole, and those of which this region may have no
+      // rows.
       if (table.placement().isStoredWhole()
           || directory.region(region).isEmpty()
           || !directory.mayHold(table, region)) {

@@ -117,7 +117,7 @@ final class FailoverCommand extends ClientCommand {
     err().flush();
   }
 
-  /** The time of the cut of the region's open failover. */
+  /** Returns the time of the cut of the region's open failover; empty if there is none yet. */
   private static Optional<HlcTimestamp> findCut(HomeVersions versions, Region region) {
     return versions.cuts().stream()
         .filter(cut ->

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 
 /** The options and steps that {@code region remove} and {@code region forget} share. */
 abstract class RemovalCommand extends ClientCommand {
-  /** With fewer, the loss of one leaves no majority. */
+  /** With fewer voters, the loss of one leaves no majority. */
   private static final int SAFE_VOTERS = 3;
 
   @Parameters(paramLabel = "REGION", description = "The region.")

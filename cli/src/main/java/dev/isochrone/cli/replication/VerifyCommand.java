@@ -57,7 +57,10 @@ public final class VerifyCommand extends ClientCommand {
   /** A row that differs, with the comparison that found it. */
   private record Found(Result result, RowDifference difference) {}
 
-  /** What one repair mends. */
+  /**
+   * The unit of a repair. A row that differs in several copies is repaired once. An altered copy of
+   * a multi-master row counts separately, because it can only be reported.
+   */
   private record Repair(Region from, StoredKey key, boolean isAlteredMultiMasterRow) {
     static Repair of(Found found, Directory directory) {
       StoredKey key = found.difference().key();
@@ -134,6 +137,8 @@ public final class VerifyCommand extends ClientCommand {
     }
     CommandOutput text = new CommandOutput();
     List<ExitCode> codes = new ArrayList<>();
+    // Without an option that chooses checks, all run, unless the filters concern only regions or
+    // only tables.
     if (isChosen ? regions : (namesRegions || !namesTables)) {
       codes.add(compareRegions(text));
     }
@@ -141,6 +146,7 @@ public final class VerifyCommand extends ClientCommand {
       codes.addAll(checkTables(codes.isEmpty() ? text : text.line("")));
     }
     output.print(text);
+    // The least exit code wins, so a problem that was found outranks a check that could not finish.
     return codes.stream()
         .filter(code -> code != ExitCode.DONE)
         .sorted()
@@ -148,7 +154,10 @@ public final class VerifyCommand extends ClientCommand {
         .orElse(ExitCode.DONE);
   }
 
-  /** Indexes come first, because a parent without its entry would make its children orphans. */
+  /**
+   * Checks indexes and foreign keys. Indexes come first, because a parent without its index entry
+   * would make its children look like orphans.
+   */
   private List<ExitCode> checkTables(CommandOutput text) throws InputException, RefusedException {
     TableChecks checks =
         new TableChecks(connect().directory(), connection.clientConfig(), sqlPort, err());
@@ -206,7 +215,10 @@ public final class VerifyCommand extends ClientCommand {
     }
   }
 
-  /** All home regions work at once, because a comparison mostly waits for the other region. */
+  /**
+   * Compares the rows of all home regions at once, because a comparison mostly waits for the other
+   * region.
+   */
   private List<Result> compare(Directory directory, RegionComparisons comparisons)
       throws RefusedException, InterruptedException {
     List<Future<List<Result>>> homes = new ArrayList<>();

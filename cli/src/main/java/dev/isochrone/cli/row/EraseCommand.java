@@ -151,7 +151,10 @@ public final class EraseCommand extends ClientCommand {
         : Optional.of(new Remainder("history", "hidden versions", until));
   }
 
-  /** The originals, restored copies and predecessors of tables, and their dropped namesakes. */
+  /**
+   * Lists the other tables that may still have the rows: the originals, restored copies and
+   * predecessors of these tables, and dropped tables of the same names.
+   */
   private static List<Remainder> otherTables(IsochroneClient client, List<TableSpec> tables)
       throws RefusedException {
     Directory directory = client.directory();

@@ -13,12 +13,16 @@ import dev.isochrone.wire.home.ScopePaths;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads prefixes of keys that leave out the home of a locality, as SQL does. */
+/**
+ * Parses a prefix of keys that may leave out the home, as SQL does. A table with a locality stores
+ * each row under its home: the row 7 in eu-west has the key {@code eu-west/7}.
+ */
 public final class HomePrefixes {
   private HomePrefixes() {}
 
   /**
-   * The prefix under each home in the client's residency domain; or just once, if it needs no home.
+   * Returns the prefix under each home that the table has in the client's residency domain. Returns
+   * it only once if the table has no locality, or the text already begins with a home.
    */
   public static List<Key> parse(IsochroneClient client, TableSpec table, String text)
       throws RefusedException, InputException {

@@ -97,6 +97,7 @@ public final class PatchCommand extends ClientCommand {
       if (parts.length < 2 || parts[0].isEmpty()) {
         throw new InputException(option + " " + text + ": write FIELD=VALUE, such as views=1");
       }
+      // For a set, --add and --remove take one member, which is a string.
       ValueType type =
           columns.stream()
               .filter(column -> column.name().equals(parts[0]))

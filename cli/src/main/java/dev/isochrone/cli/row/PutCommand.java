@@ -67,6 +67,7 @@ public final class PutCommand extends ClientCommand {
   protected ExitCode run() throws Exception {
     String json = DocumentArgument.read(document, file);
     JsonRowReader.requireValid(json); // Before connecting.
+    // This delete is never sent. It only checks the options before connecting.
     RowWrite options = contextOptions.applyTo(RowWrite.delete(row.key()));
     if (merge && (options.condition() != Condition.None.NONE || options.context().isPresent())) {
       throw new InputException("--merge can't be combined with a condition or a context");

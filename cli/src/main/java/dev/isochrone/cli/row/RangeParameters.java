@@ -72,8 +72,10 @@ final class RangeParameters {
   }
 
   /**
-   * Parses a bound as the rest of a key after the prefix, unless it repeats the prefix and goes on.
-   * So a bound never lies outside the prefix, where it would select all rows or none.
+   * Parses a bound of a scan. With the prefix {@code FR}, both {@code 42} and {@code FR/42} mean
+   * the key {@code FR/42}: the text is the rest of a key after the prefix, unless it repeats the
+   * prefix and goes on. So a bound never lies outside the prefix, where it would select all rows or
+   * none.
    */
   static Optional<Key> bound(TableSpec table, @Nullable String prefix, @Nullable String text)
       throws RefusedException {

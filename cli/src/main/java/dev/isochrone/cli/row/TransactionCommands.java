@@ -32,8 +32,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The commands of a shell from {@code begin} to {@code commit} or {@code rollback}. A transaction
- * that has failed refuses all statements until then, so that none runs outside it by mistake.
+ * The commands of {@code isochrone shell} from {@code begin} to {@code commit} or {@code rollback}.
+ * A transaction that has failed refuses all statements until the user ends it, so that none runs
+ * outside it by mistake.
  */
 @Command(name = "isochrone*>", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT)
 public final class TransactionCommands implements AutoCloseable {

@@ -55,7 +55,8 @@ public final class AddRegionCommand extends PrintingCommand {
       throw new InputException(
           file + ": no region has 'joined-later: true', which marks those to add");
     }
-    // Votes may have moved; any controller with a directory names the leader.
+    // The file's voters are asked first, but all controllers are listed: votes may have moved, and
+    // any controller with a directory names the leader.
     List<Address> voters =
         described.controllerEntries().stream()
             .sorted(Comparator.comparing(controller -> !controller.votes()))

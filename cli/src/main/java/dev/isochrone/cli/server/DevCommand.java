@@ -172,8 +172,8 @@ public final class DevCommand extends Subcommand {
   }
 
   /**
-   * Moves the ports for SQL to this host. With SCRAM, clients that don't verify the certificate
-   * send no password.
+   * Moves the ports for SQL to this host, and turns SCRAM on, so that clients which don't verify
+   * the certificate send no password.
    */
   private record SqlPorts(String host) implements InProcessCluster.NodeOverrides {
     @Override

@@ -75,7 +75,10 @@ final class DevUser {
     }
   }
 
-  /** Keeps the password of a start that was killed, because its user may still be created. */
+  /**
+   * Returns a random password, and stores it in the file. If a start that was killed has left one
+   * there, returns that, because the user may still be created with it.
+   */
   private static String generate(Path file) throws IOException {
     if (Files.exists(file)) {
       return Files.readString(file).strip();

@@ -22,6 +22,7 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
   /** By convention, the port is this far above the one for clients: 7403 for 7400. */
   public static final int PORT_OFFSET = 3;
 
+  /** The pages that need no certificate. */
   private static final Set<String> OPEN =
       Set.of("/healthz", "/readyz", "/balancer", "/balancer/grpc");
 
@@ -32,7 +33,8 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
     Map<String, HttpPage> pages =
         new HashMap<>(pages(node.metrics()::metrics, node.metrics()::ready));
     NodeId self = node.frontEnd().self().id();
-    // Clients of gRPC find the heirs by themselves, and commands must work without leases.
+    // The page for gRPC does not ask whether the node has its region lease: clients of gRPC find
+    // the heirs by themselves, and commands must work without leases.
     pages.put("/balancer/grpc", () -> node.metrics().balancer(self));
     pages.put(
         "/balancer",

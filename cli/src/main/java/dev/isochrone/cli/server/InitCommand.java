@@ -108,7 +108,10 @@ public final class InitCommand extends PrintingCommand {
     }
   }
 
-  /** A request without regions finds an existing cluster, and creates none. */
+  /**
+   * Creates the cluster, or finds the existing one. If the file's regions would not do for a new
+   * cluster, the request names none: it then finds an existing cluster, and creates none.
+   */
   private ClusterId create(
       ClusterInitializer initializer, FoundingFile foundingFile, TimeLimit deadline)
       throws InputException, RefusedException, InterruptedException {

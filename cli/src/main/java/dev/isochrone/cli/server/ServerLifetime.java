@@ -88,7 +88,10 @@ final class ServerLifetime {
     return ExitCode.DEFECT.number();
   }
 
-  /** Prints that the server has started. It serves also if its output is on a full disk. */
+  /**
+   * Prints that the server has started. A failure is only logged, so that the server serves even if
+   * its output is on a full disk.
+   */
   static void announce(PrintWriter out, String line) {
     try {
       out.println(line);

@@ -49,7 +49,7 @@ final class ServerLog implements LogControl {
     root.setLevel(Level.ERROR);
     root.addAppender(console);
     root.addAppender(recent);
-    // Ratis logs a warning for every election and every server that closes.
+    // Ratis is silenced, because it logs a warning for every election and every server that closes.
     loggers.getLogger("org.apache.ratis").setLevel(Level.OFF);
     loggers.addTurboFilter(new QuietLibraries());
     ServerLog log = new ServerLog(loggers, recent);

@@ -52,7 +52,10 @@ final class ExtendCommand extends SqlPortCommand {
     }
   }
 
-  /** A new region must first copy all rows. Each attempt waits ten seconds for that. */
+  /**
+   * Runs a statement, and repeats it while a region is behind. A new region must first copy all
+   * rows, and each attempt waits ten seconds for that.
+   */
   private void execute(Statement statement, String sql) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -71,7 +74,9 @@ final class ExtendCommand extends SqlPortCommand {
     }
   }
 
-  /** Empty if none is left. */
+  /**
+   * Returns the first statement for a missing home that is not among these; empty if none is left.
+   */
   private static String findNext(Statement statement, Set<String> done) throws SQLException {
     try (ResultSet rows = statement.executeQuery(MISSING)) {
       while (rows.next()) {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Sums up the view {@code isochrone_locality_forecast}. */
+/**
+ * Sums up the view {@code isochrone_locality_forecast}, which predicts how many calls of each
+ * statement would stay within one region if the advice on localities were followed.
+ */
 final class Forecast {
   private static final String QUERY =
       "SELECT * FROM isochrone_locality_forecast ORDER BY calls - local_calls DESC, query";
@@ -33,6 +36,7 @@ final class Forecast {
         add(rows);
       }
     }
+    // Changes of the schema are proposed only if they make more calls local.
     if (localAfterChanges <= local || changes.isEmpty()) {
       localAfterChanges = local;
       changes.clear();

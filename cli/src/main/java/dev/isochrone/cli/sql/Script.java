@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
  * Reads SQL text statement by statement. It reads no further than it must, so people can type it.
  */
 final class Script {
-  /** What can hide a semicolon, and the semicolon. */
+  /**
+   * Matches a semicolon, and the start of anything that can hide one: a comment, a quote, a
+   * parenthesis, an escape string ({@code E'}) or a dollar quote.
+   */
   private static final Pattern SPECIAL =
       Pattern.compile("--|/\\*|[;'\"()]|(?<![\\w$])(?:[eE]'|\\$(?:[\\p{L}_][\\p{L}\\w]*+)?\\$)");
 
@@ -50,6 +53,7 @@ final class Script {
           }
         }
         case "e'", "E'" -> {
+          // A longer match is an escape or a doubled quote, and does not end the string.
           while (copyTo(ESCAPE_OR_QUOTE).length() > 1) {}
         }
         default -> copyTo(Pattern.compile(Pattern.quote(token)));

@@ -50,7 +50,10 @@ public abstract class SqlPortCommand extends PrintingCommand {
       description = "The database in Isochrone (default: isochrone).")
   private String database = SqlConnections.DEFAULT_DATABASE;
 
-  /** Fails if the database does not exist, where other clients would reach the default one. */
+  /**
+   * Connects to a node. Fails if the database does not exist, whereas other clients would reach the
+   * default database.
+   */
   protected final Connection connect(String application) throws InputException, SQLException {
     ClientConfig config = endpoints.clientConfig();
     Properties properties = new Properties();

@@ -26,10 +26,15 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * The part of {@code isochrone verify} that asks a node in each domain of a table for its findings.
+ * The part of {@code isochrone verify} that checks indexes and foreign keys. For each table it
+ * calls a function of SQL, such as {@code verify_indexes}, at one region in each of the table's
+ * residency domains.
  */
 public final class TableChecks {
-  /** One call. {@code why} is empty if it has come to its end. */
+  /**
+   * The result of one call. {@code why} says why the call failed; it is empty if the call ran to
+   * its end.
+   */
   private record Check(
       String database,
       String table,
@@ -67,8 +72,8 @@ public final class TableChecks {
   }
 
   /**
-   * The tables with these names of SQL. An empty name stands for all, and a parent for its
-   * partitions.
+   * Returns the tables with these names of SQL. An empty name stands for all, and a partitioned
+   * table for its partitions.
    */
   public List<Table> select(String database, String name) throws InputException {
     List<Table> tables =
@@ -142,7 +147,10 @@ public final class TableChecks {
     }
   }
 
-  /** The command may run outside a table's domain, so it asks for no keys of resident rows. */
+  /**
+   * Returns the query for one table. The command may run outside the table's residency domain, so
+   * for such a table it does not ask for the example, which has a row's key.
+   */
   private static String toQuery(String function, Table table) {
     String example = table.spec().placement().domains().isEmpty() ? "example" : "''";
     return "SELECT name, problem, found, repaired, %s, hint FROM %s(%s::oid::regclass)"

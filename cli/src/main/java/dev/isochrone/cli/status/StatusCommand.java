@@ -168,7 +168,8 @@ public final class StatusCommand extends ClientCommand {
   }
 
   /**
-   * These warnings have their own member in JSON: programs take no findings for a healthy cluster.
+   * Adds the warnings about backups. They have their own member in JSON, because programs take an
+   * empty {@code findings} for a healthy cluster.
    */
   private static void addBackups(CommandOutput result, IsochroneClient client) {
     List<Problem> warnings =
@@ -179,7 +180,8 @@ public final class StatusCommand extends ClientCommand {
   }
 
   /**
-   * Tells a node that is down from one that only this client, or only the other nodes, can't reach.
+   * Adds the nodes that other nodes suspect to be down. That tells a node that is down from one
+   * that only this client, or only the other nodes, can't reach.
    */
   private static void addSuspicions(CommandOutput result, StatusResponses responses) {
     SortedMap<NodeId, Long> suspicions = responses.suspicions();

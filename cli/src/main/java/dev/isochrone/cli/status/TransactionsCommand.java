@@ -46,7 +46,8 @@ public final class TransactionsCommand extends ClientCommand {
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
-    // A partition that gets its leader between the two questions must count as leaderless.
+    // The leaders are asked for first. A partition that gets its leader between the two questions
+    // must count as leaderless.
     List<String> leaderless = leaderless(StatusResponses.request(client));
     SortedMap<NodeId, Outcome<List<TransactionStatus>>> answers = client.transactions(node -> true);
     Access.requirePermitted(answers.values());

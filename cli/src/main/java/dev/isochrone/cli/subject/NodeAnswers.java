@@ -11,7 +11,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
-/** What all nodes say about one subject. Pure. */
+/**
+ * What all nodes say about one subject. A subject's rows are encrypted with its data key, which is
+ * stored encrypted by a wrapping key outside the cluster. An erasure is complete when all nodes
+ * have forgotten the data key, and the wrapping key is gone. Pure.
+ */
 record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers) {
   /** What is known about an erased subject's wrapping key. */
   enum WrappingKeyState {
@@ -56,7 +60,10 @@ record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers
     return nodes;
   }
 
-  /** Gone only if every node has answered: a key file can be left on any of them. */
+  /**
+   * Returns what is known about the wrapping key. It counts as gone only if every node has
+   * answered, because a key file can be left on any of them.
+   */
   WrappingKeyState wrappingKey() {
     List<KeyState> states = statuses().stream().filter(Status::isErased).map(Status::key).toList();
     if (states.contains(KeyState.EXISTS)) {
@@ -70,8 +77,8 @@ record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers
   }
 
   /**
-   * Whether every node has checked the erased subject's wrapping key. Until then it may protect a
-   * region, whose nodes call it unavailable.
+   * Returns whether every node has checked the erased subject's wrapping key. Until then, the same
+   * key may also protect a region, whose nodes report it as unavailable.
    */
   boolean isSafeToDestroyKey() {
     return nodesWithout(status -> status.isErased() && status.key() != KeyState.UNAVAILABLE)

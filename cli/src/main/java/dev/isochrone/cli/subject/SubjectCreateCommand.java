@@ -38,7 +38,10 @@ import picocli.CommandLine.Parameters;
       "  isochrone subject create acme --rows acme_files --key file:/keys/acme"
     })
 final class SubjectCreateCommand extends ClientCommand {
-  /** An eventual scan could reach a replica that is far behind, and miss rows of any age. */
+  /**
+   * The read level of the last search for existing rows, where a strong scan is not possible. An
+   * eventual scan could reach a replica that is far behind, and miss rows of any age.
+   */
   private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(5));
 
   @Parameters(

@@ -79,7 +79,8 @@ final class SubjectListCommand extends ClientCommand {
                         .orElse("(dropped)")
                     + (scope.selector().isEmpty() ? "" : "/(one value)"))
             .toList();
-    // Only `subject erase` looks for the wrapping key, so this state must not claim more.
+    // Only `subject erase` looks for the wrapping key. So an erased subject is shown as
+    // "forgotten", which claims only that the data key is gone.
     return new Row(
         status.name(), status.isErased() ? "forgotten" : "active", rows, status.wrappingKey());
   }

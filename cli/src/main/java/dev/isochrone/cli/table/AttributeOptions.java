@@ -35,6 +35,7 @@ final class AttributeOptions {
   }
 
   TableAttributes.Change toChange() throws InputException {
+    // The ttl is first parsed alone, so that an error names the right option.
     var _ = Inputs.parse("--ttl: ", () -> TablePart.attributes(null, null, ttl));
     return Inputs.parse("--history: ", () -> TablePart.attributes(history, transactional, ttl));
   }

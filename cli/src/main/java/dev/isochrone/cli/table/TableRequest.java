@@ -89,8 +89,13 @@ record TableRequest(TableName name, TablePart part, String source) {
     }
   }
 
-  /** Returns the properties in which a table differs from this request and its resolved form. */
+  /**
+   * Returns the properties in which a stored table differs from this request.
+   *
+   * @param requested the request as {@code spec} has resolved it
+   */
   List<String> unmetBy(TableSpec stored, TableSpec requested) {
+    // The request may name the columns as they are stored, or as SQL shows them.
     TableSpec table =
         differences(stored, requested).isEmpty() ? stored : ColumnView.describe(stored);
     List<String> differences = new ArrayList<>(differences(table, requested));

@@ -16,11 +16,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the rows of an import that are ready together, as one block for each partition. */
+/**
+ * Collects the rows of an import until {@code flush}, and then sends them as one block for each
+ * partition.
+ */
 final class BlockSender implements ImportRunner.RowSender {
 
   private final Table table;
   private final List<RowWrite> rows = new ArrayList<>();
+  /** Completes at the next flush, with the pending answer of each collected row. */
   private CompletableFuture<Map<KeyForm, CompletableFuture<WriteAnswer>>> sent =
       new CompletableFuture<>();
 

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The servers, disks and network on which the random operator works: processes of this machine, or
- * those of a simulation. One thread at a time calls it.
+ * those of a simulation. The random operator is a test that runs random administrative commands
+ * under random faults. One thread at a time calls this interface.
  */
 public interface Deployment {
 
@@ -22,7 +23,7 @@ public interface Deployment {
   /** Whether the drills' workload of this name may run here. */
   boolean takes(String workload);
 
-  /** A file that all servers can read. */
+  /** Returns the path of the key file for {@code encryption enable}. All servers can read it. */
   Path wrappingKey();
 
   /** Starts those of the servers that don't run. */
@@ -58,7 +59,10 @@ public interface Deployment {
   /** Adds a controller and a node, which don't run yet. */
   void addRegion(Region region) throws IOException;
 
-  /** Asks the controllers once to let the added regions join. Returns why they have not. */
+  /**
+   * Asks the controllers once to let the added regions join. Returns why the regions have not
+   * joined; empty if they have.
+   */
   Optional<String> announceRegions() throws IOException;
 
   /** Ends the servers of the regions whose removal a node has learned of. */

@@ -32,8 +32,12 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Performs the steps of one round. Each story has a thread, and so has each command, because a
- * command may wait for longer than its story does. Thread-safe.
+ * Performs the steps of one round of the random operator. A round is several stories that run at
+ * the same time. A {@link Story} is a list of steps, each of which waits, injects or ends a fault,
+ * or runs a command such as {@code isochrone region failover us-east}.
+ *
+ * <p>Each story has a thread. Each command has its own thread too, because a story may give up on a
+ * command that keeps running. Thread-safe.
  */
 final class Operator implements AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
@@ -152,7 +156,11 @@ final class Operator implements AutoCloseable {
     recorder.faultEnds(begin.verb().toString(), begin.object());
   }
 
-  /** Does what {@code region add} does; only servers know the names in the cluster's file. */
+  /**
+   * Does what {@code region add} does: asks the controllers until they let the added regions join.
+   * Returns whether they have. The command itself is not used, because only servers know the names
+   * in the cluster's file.
+   */
   private boolean announceRegions() throws IOException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(JOIN_MAX, params.ticker());
     Optional<String> refusal =
@@ -170,7 +178,10 @@ final class Operator implements AutoCloseable {
     }
   }
 
-  /** Begins a command that {@code status} has named, unless it runs already. */
+  /**
+   * Begins a command that {@code status} has named as the next step for a problem, unless the
+   * command is already running. A refused command is not repeated.
+   */
   void follow(String line) {
     if (!unfinishedCommands().contains(line)) {
       journal.accept("as status says: isochrone " + line);
@@ -178,7 +189,10 @@ final class Operator implements AutoCloseable {
     }
   }
 
-  /** Begins a command, or joins the same one of another story. */
+  /**
+   * Begins a command. If another story is already running the same command line, returns that run
+   * instead.
+   */
   private Future<Boolean> submit(String line, Duration patience) {
     return commands.compute(
         line,
@@ -188,6 +202,10 @@ final class Operator implements AutoCloseable {
                 : earlier);
   }
 
+  /**
+   * Runs a command, and repeats it for up to {@code patience} while it is refused for now. Returns
+   * whether it has succeeded.
+   */
   private boolean repeat(String line, Duration patience) throws InterruptedException {
     TimeLimit deadline = TimeLimit.in(patience, params.ticker());
     recorder.faultBegins("run", line);
@@ -213,6 +231,8 @@ final class Operator implements AutoCloseable {
             .map(word -> word.equals(Step.KEY) ? "file:" + params.deployment().wrappingKey() : word)
             .toList();
     Result result = params.commands().run(words, servers.endpoints());
+    // A command that this class has cancelled may fail in any way; that is no defect of the
+    // product.
     boolean isAbandoned =
         Optional.ofNullable(commands.get(line)).filter(Future::isCancelled).isPresent();
     if (result.isDefect() && !isAbandoned) {
@@ -226,7 +246,10 @@ final class Operator implements AutoCloseable {
     return result;
   }
 
-  /** Stops waiting for the nodes and partitions of a region that has left. */
+  /**
+   * Cancels the {@code node} and {@code partition} commands that still wait for a region which has
+   * left the cluster.
+   */
   void abandon(String region) {
     Pattern waitsForRegion = Pattern.compile("^(node|partition) \\w+ " + region + "\\b");
     commands.forEach((line, command) -> {
@@ -247,7 +270,10 @@ final class Operator implements AutoCloseable {
     return takeovers.all();
   }
 
-  /** Adds the commands that ended with an internal error, and the numbers of all commands. */
+  /**
+   * Adds a finding for each command that ended with an internal error, and the counts of done and
+   * refused commands.
+   */
   void report(Findings findings) {
     defects.forEach(findings::add);
     findings.setFigure("commands_done", done.get());

@@ -21,13 +21,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Plays the planner's rounds on one cluster. A round that passes leaves the cluster healthy and
- * without tables, so no history outlives its round. Not thread-safe.
+ * The random operator: a test that runs random administrative commands and faults on one cluster
+ * while clients use it, and then checks the clients' data. It plays one round after another. The
+ * {@link Planner} chooses the steps of a round, and {@link RoundRun} runs and checks them.
+ *
+ * <p>A round that passes leaves the cluster healthy and without tables, so no round needs the
+ * recorded operations of an earlier one. Not thread-safe.
  */
 public final class OperatorSoak {
   /** Two partitions share a log, so they cost little more than one. */
   public static final int PARTITIONS = 2;
 
+  /**
+   * The only region with three zones. It survives the loss of a node, and never leaves the cluster.
+   */
   static final Region WIDE = new Region("eu-west");
 
   private final Params params;

@@ -32,7 +32,11 @@ public record ProcessDeployment(LocalDeployment cluster, Optional<NodeCommandLin
         .anyMatch(state -> state.server().name().equals(server) && state.pid().isPresent());
   }
 
-  /** Every release has multi-master documents. */
+  /**
+   * Takes only the multi-master workload {@code documents} if the run upgrades the servers, because
+   * every earlier release has such tables. Otherwise takes all workloads, but those of SQL only if
+   * the nodes have SQL ports.
+   */
   @Override
   public boolean takes(String workload) {
     return workload.equals("documents")

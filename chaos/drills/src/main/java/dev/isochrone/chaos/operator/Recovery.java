@@ -24,8 +24,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what {@code status} says with what the cluster serves, and repairs the cluster by the
- * steps that {@code status} names, and by no others. Not thread-safe.
+ * Tests that {@code isochrone status} tells an operator the truth. This class polls {@code status}
+ * during a round of the random operator, and repairs the cluster by the steps that {@code status}
+ * names, and by no others.
+ *
+ * <p>The round fails with {@code Broken} if a server ends by itself, if requests are refused for a
+ * minute while {@code status} finds no problems, or if the named steps don't make the cluster
+ * healthy in time. Not thread-safe.
  */
 final class Recovery {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -33,7 +38,10 @@ final class Recovery {
   /** Includes the minute that a server with an empty disk waits, and slow starts. */
   static final Duration RECOVERY_MAX = Duration.ofMinutes(5);
 
-  /** Elections, splits and moves pause some rows without being a problem. */
+  /**
+   * How long requests may be refused while {@code status} finds no problems. Elections, splits and
+   * moves pause some rows without being a problem.
+   */
   private static final Duration UNREPORTED_MAX = Duration.ofMinutes(1);
 
   private static final int DESCRIBED_MAX = 3;
@@ -45,7 +53,10 @@ final class Recovery {
   private final OperatedRows rows;
   private final Consumer<String> journal;
 
-  /** Runs while status finds no problems, but a request is refused. */
+  /**
+   * The deadline for {@code status} to report a refusal. It is set only while {@code status} finds
+   * no problems although a request is refused.
+   */
   private @Nullable TimeLimit unreported;
 
   /** A guarantee is broken, so the round ends. */
@@ -102,6 +113,7 @@ final class Recovery {
             Violation.UNAVAILABLE,
             RECOVERY_MAX.toMinutes() + " minutes after the last fault, " + obstacle.get());
       }
+      // The journal gets an obstacle again only if more than its numbers have changed.
       String withoutFigures = obstacle.get().replaceAll("\\d+", "");
       if (!withoutFigures.equals(reported)) {
         reported = withoutFigures;
@@ -111,7 +123,14 @@ final class Recovery {
     }
   }
 
-  /** Returns why the cluster is not healthy; empty if it is. */
+  /**
+   * Looks at the cluster once, and returns why it is not healthy; empty if it is. If {@code status}
+   * finds problems, follows its advice. Otherwise tests with real requests whether everything
+   * serves.
+   *
+   * @param repairs whether to run the commands that {@code status} names; stopped servers are
+   * started in either case
+   */
   private Optional<String> look(boolean repairs) throws IOException, InterruptedException, Broken {
     Directory directory;
     try {
@@ -145,7 +164,11 @@ final class Recovery {
         .map(obstacle -> "status finds no problems, but " + obstacle);
   }
 
-  /** A controller that has just failed counts as a problem only after the time of an election. */
+  /**
+   * Returns a note of {@code status} that a region's controllers could not be asked for their
+   * background work. This finds a controller that has just failed, which {@code status} counts as a
+   * problem only after the time of an election.
+   */
   private static Optional<String> unknownUpkeep(Result status) {
     return Streams.stream(status.json().path("upkeep"))
         .map(JsonNode::asText)
@@ -169,7 +192,10 @@ final class Recovery {
     }
   }
 
-  /** Servers start also during the faults, because other stories may wait for them. */
+  /**
+   * Does what {@code status} advises for each problem. Commands run only if {@code repairs} is set.
+   * Stopped servers are started also during the faults, because other stories may wait for them.
+   */
   private void follow(JsonNode problems, Directory directory, boolean repairs)
       throws IOException, InterruptedException {
     boolean isUpgradeFinal = !problems.findValuesAsText("what").contains("upgrade-not-final");
@@ -202,7 +228,7 @@ final class Recovery {
     operator.follow("region forget " + region + " --lost --yes");
   }
 
-  /** The first problems are the most serious ones. */
+  /** Describes the first few problems, which are the most serious ones. */
   private static String describe(JsonNode problems) {
     return "status says: %s (next: %s)"
         .formatted(

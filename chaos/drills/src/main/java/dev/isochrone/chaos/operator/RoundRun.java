@@ -96,6 +96,7 @@ final class RoundRun {
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();
       boolean hasSettled = play(workloads, rows);
+      // Without a settled cluster, only the first workload, `rows`, is checked.
       (hasSettled ? workloads.check() : all.get(0).check()).forEach(this::addResult);
     }
     Provenance provenance = new Provenance("operator", round.seed(), params.build());
@@ -116,7 +117,10 @@ final class RoundRun {
         round, new DrillRun.DrillResult(record, history, List.of()), journal);
   }
 
-  /** The workloads whose checks hold in this round. */
+  /**
+   * Returns the workloads that run beside {@code rows}: those whose checks hold under the stories
+   * of this round.
+   */
   private List<String> otherWorkloads() {
     List<String> names = new ArrayList<>();
     if (!round.main().endsRegion()) { // Their checkers need every region and all its writes.

@@ -26,8 +26,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The processes, disks and network of a cluster during one round. Faults of several stories may hit
- * the same server: it runs again when the last of them has ended. Thread-safe.
+ * Injects and ends the faults of one round of the random operator, and remembers what it has done
+ * to each server. So it can tell a server that was killed from one that has crashed.
+ *
+ * <p>Faults of several stories may hit the same server: it runs again when the last of them has
+ * ended. Thread-safe.
  */
 final class Servers {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
@@ -39,7 +42,10 @@ final class Servers {
   /** Killed by the operator, and not started since. */
   private final Set<String> stopped = new TreeSet<>();
 
-  /** These may refuse their disks. */
+  /**
+   * The servers that got an older copy of their disk. Such a server may refuse the disk and end,
+   * which does not count as a crash.
+   */
   private final Set<String> reverted = new TreeSet<>();
 
   private final Set<String> discarded = new TreeSet<>();
@@ -187,6 +193,7 @@ final class Servers {
     free.forEach(stopped::remove);
   }
 
+  /** Returns those of the servers that no open fault of this verb affects. */
   private List<String> without(Verb verb, List<String> servers) {
     return servers.stream()
         .filter(server ->
@@ -205,7 +212,10 @@ final class Servers {
         .toList();
   }
 
-  /** Returns the nodes that were discarded, and the regions that refuse their older disks. */
+  /**
+   * Returns the names of what can't come back: the ids of the discarded nodes, and the regions in
+   * which a server has refused its older disk. The wide region is never lost.
+   */
   synchronized Set<String> lost(Shape before) throws IOException {
     Set<String> lost = new TreeSet<>();
     for (Shape.Region region : before.regions()) {
@@ -219,6 +229,7 @@ final class Servers {
     return lost;
   }
 
+  /** Returns the servers that don't run although the operator has not stopped them. */
   private List<Server> ended() throws IOException {
     List<Server> ended = new ArrayList<>();
     for (Server server : deployment.servers()) {
@@ -229,7 +240,10 @@ final class Servers {
     return ended;
   }
 
-  /** Returns a server that does not run, or a node that is not in the directory. */
+  /**
+   * Describes a server that does not run, or a node that is not in the directory; empty if there is
+   * none.
+   */
   synchronized Optional<String> missing(Directory directory) throws IOException {
     for (Server server : deployment.servers()) {
       if (!deployment.isRunning(server.name())) {
@@ -241,7 +255,10 @@ final class Servers {
     return Optional.empty();
   }
 
-  /** Returns the addresses of the nodes; first those without a fault, and of the wide region. */
+  /**
+   * Returns the addresses of all nodes. Nodes without a fault come first, and among equals those of
+   * the wide region.
+   */
   synchronized List<String> endpoints() {
     Predicate<Server> isDisturbed =
         server ->

@@ -16,8 +16,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs commands, and notes for the checker what the previews of failovers and forgets have named.
- * Thread-safe.
+ * Runs the operator's commands, and records each {@link Takeover} among them: a {@code region
+ * failover} or {@code region forget}, which gives a region's rows to other regions and can lose its
+ * latest writes. The command's preview says which writes may be lost. The checker needs that to
+ * tell an announced loss from a bug. Thread-safe.
  */
 final class Takeovers {
   private final Directory directory;
@@ -61,7 +63,10 @@ final class Takeovers {
     return result;
   }
 
-  /** Makes a dry run first, because an order with an unknown outcome prints no preview. */
+  /**
+   * Runs a failover or a forget, and records it. Makes a dry run first, because a command with an
+   * unknown outcome prints no preview.
+   */
   private Result takeOver(String line) {
     boolean isForget = line.startsWith("region forget ");
     boolean hadLeases = hasLeases();
@@ -73,6 +78,7 @@ final class Takeovers {
     }
     long orderedNanos = ticker.nanos();
     int origin = origin(region(line)).orElseThrow();
+    // While the command runs, a provisional record stands in for it, which assumes no leases.
     Takeover feared =
         new Takeover(
             origin,
@@ -82,6 +88,7 @@ final class Takeovers {
             orderedNanos,
             Long.MAX_VALUE);
     takeovers.add(feared);
+    // Without leases, a failover needs the confirmation `--isolated`.
     Result result =
         commands.apply(isForget || dryRun.json().has("lease_millis") ? line : line + " --isolated");
     JsonNode preview =
@@ -114,7 +121,11 @@ final class Takeovers {
         || preview.path("already_removed").asBoolean();
   }
 
-  /** A table without a time may lose any write. */
+  /**
+   * Returns the time after which writes to the operator's table may be lost; empty if the preview
+   * does not list the table. If it lists the table without a time, any write may be lost, so the
+   * time is zero.
+   */
   private static Optional<HybridTime> lostAfter(JsonNode preview) {
     for (JsonNode table : preview.path("tables")) {
       if (table.path("table").asText().equals(Step.TABLE)) {
@@ -125,6 +136,7 @@ final class Takeovers {
     return Optional.empty();
   }
 
+  /** Returns the third word of a command such as {@code region failover us-east}. */
   private static String region(String line) {
     return line.split(" ", -1)[2];
   }

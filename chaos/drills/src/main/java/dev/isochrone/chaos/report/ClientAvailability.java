@@ -88,8 +88,10 @@ public record ClientAvailability(
   }
 
   /**
-   * Goes backwards through the answers, because an operation that ended later may have been invoked
-   * earlier.
+   * Returns the longest wait for an answer on one key. Goes backwards through the answers, because
+   * an operation that ended later may have been invoked earlier.
+   *
+   * @param last the time at which an operation without an outcome counts as ended
    */
   private static long longestWaitNanos(List<Operation> ofOneKey, long last) {
     ToLongFunction<Operation> end = operation -> operation.endedNanos().orElse(last);

@@ -14,6 +14,12 @@ record FaultLanes(List<Bar> bars, int laneCount, int omitted) {
   private static final int LANES_MAX = 8;
   private static final double GAP = 8;
 
+  /**
+   * The place of one fault.
+   *
+   * @param from the left edge of the bar in pixels; {@code to} is its right edge
+   * @param name the left edge of the fault's name in pixels
+   */
   record Bar(FaultSpan fault, int lane, double from, double to, double name) {}
 
   /**

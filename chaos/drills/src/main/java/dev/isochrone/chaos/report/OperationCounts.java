@@ -53,6 +53,9 @@ public record OperationCounts(
   }
 
   /**
+   * Returns the greatest lag of one link in each interval. A sample counts until the next one, but
+   * for at most {@code LAG_VALID_NANOS}. An interval without a sample has {@code NaN}.
+   *
    * @param samples in time order
    */
   private static TimeSeries lag(Intervals intervals, List<LagSample> samples) {
@@ -95,7 +98,8 @@ public record OperationCounts(
       if (!intervals.has(interval)) {
         return;
       }
-      // Also creates the series of a region without any answer, which is the most interesting one.
+      // The region gets its series even if none of its operations is answered, because that is the
+      // most interesting case.
       long[] ofRegion =
           answeredByRegion.computeIfAbsent(
               operation.client().region(), _ -> new long[intervals.count()]);

@@ -19,8 +19,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The file {@code result.json}, which says how a drill ended, and with what build. A drill has
- * passed only when the disks of its cluster have, too; other drills may run in between.
+ * The file {@code result.json}, which says how a drill ended, and with what build. It lets an
+ * interrupted series of drills skip those that have passed.
+ *
+ * <p>The result has two parts. The drill's own checks are recorded when it ends. The check of the
+ * cluster's disks is added later, because other drills may run on the same cluster in between. A
+ * drill has passed only when both parts have.
  *
  * @param dir the directory of the run
  */
@@ -55,7 +59,10 @@ public record ResultFile(Path dir) {
     save(json.put("disks", result.name().toLowerCase(Locale.ROOT)));
   }
 
-  /** Returns the line of JSON, marked as earlier, if this drill has passed with this setup. */
+  /**
+   * Returns the stored summary line, with {@code "earlier": true} added, if this same drill has
+   * already passed with this setup.
+   */
   public Optional<String> findPass(Drill drill, Setup setup) throws IOException {
     JsonNode wanted = JSON.valueToTree(setup);
     return read()
@@ -64,7 +71,10 @@ public record ResultFile(Path dir) {
         .map(json -> json.withObjectProperty("summary").put("earlier", true).toString());
   }
 
-  /** Returns the result of the drill, or that of the disks if only they have not passed. */
+  /**
+   * Returns the result of the drill. If the drill has passed but its disks have not, returns a text
+   * such as {@code disks unchecked}.
+   */
   static String result(JsonNode json) {
     String drill = json.at("/summary/result").asText();
     String disks = json.path("disks").asText();

@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Sums up the checks of the workloads that run transactions. */
+/**
+ * Adds up the figures of the workloads that run transactions. Such a workload is recognized by a
+ * check that reports the figure {@code in_doubt}.
+ */
 public final class TransactionFigures {
-  /** The figure by which a check says how many transactions were left. */
+  /** The name of the figure that counts the transactions which had not ended after the run. */
   public static final String IN_DOUBT = "in_doubt";
 
   private TransactionFigures() {}
 
   /**
-   * Adds {@code transactions}, the committed ones that were checked, {@code anomalies} and {@code
-   * in_doubt}; nothing if no workload ran transactions.
+   * Adds three figures, unless no workload ran transactions: {@code transactions} counts the
+   * committed transactions that were checked, {@code in_doubt} those that had not ended, and {@code
+   * anomalies} the findings of the workloads' other checks.
    */
   public static Figures addTo(Figures figures, List<CheckResult> results) {
     Set<String> workloads =

@@ -1,6 +1,6 @@
 /**
- * The record of a drill as pure values: phases, measurements and check results. The history belongs
- * to the engine.
+ * The record of a drill as pure values: phases, measurements and check results. The history of the
+ * clients' operations is not here, but in the module {@code engine}.
  */
 @NullMarked
 package dev.isochrone.chaos.result;

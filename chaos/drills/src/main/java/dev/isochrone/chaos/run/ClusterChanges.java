@@ -24,15 +24,20 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * Changes the servers of a cluster for good, as an operator does, and checks that the cluster
- * adapts. Not thread-safe.
+ * Changes the servers of a drill's cluster for good, as an operator does: replaces, drains or adds
+ * nodes, or empties a disk. Changes of whole regions go to {@link RegionChanges}.
+ *
+ * <p>Each change has two halves, so that other faults can strike in between. {@code begin} starts
+ * the change. The removal that it returns waits until the cluster has adapted, and reports the
+ * check {@code adapted}. Not thread-safe.
  */
 final class ClusterChanges {
   /** Includes the minute that nodes need to report their logs, or that an empty disk waits. */
   private static final Duration START_MAX = Duration.ofMinutes(3);
 
   /**
-   * For all servers of a change: logs move one after the other, and new nodes must report first.
+   * The time that the cluster has to adapt, for all servers of a change together. It is long
+   * because Raft logs move one after the other, and new nodes must report to the controllers first.
    */
   private static final Duration ADAPT_MAX = Duration.ofMinutes(8);
 
@@ -45,7 +50,10 @@ final class ClusterChanges {
   private final Consumer<CheckResult> checkResults;
   private final RegionChanges regions;
 
-  /** A cluster that did not adapt to a change is not changed again: it may not serve. */
+  /**
+   * Whether the cluster did not adapt to a change. Later changes are then skipped, because the
+   * cluster may not serve.
+   */
   private boolean hasFailed;
 
   ClusterChanges(
@@ -61,7 +69,10 @@ final class ClusterChanges {
     this.regions = new RegionChanges(params, observer, workloads, stepKills, checkResults);
   }
 
-  /** A server that changes, and the one that comes instead or in addition. */
+  /**
+   * A server that changes, and the new node that replaces it or joins its zone. No node is added
+   * for a lost disk.
+   */
   private record Affected(Server server, Optional<NodeId> added) {
     NodeId id() {
       return new NodeId(server.name());
@@ -98,7 +109,8 @@ final class ClusterChanges {
     try {
       deployment.awaitHealthy(START_MAX);
     } catch (IOException e) {
-      // The controllers may divide logs for a new node as soon as they know it.
+      // The cluster may already be adapting, because the controllers may divide logs for a new node
+      // as soon as they know it. So an unhealthy cluster fails the check.
       report(String.join(", ", names), Optional.of(String.valueOf(e.getMessage())), beginNanos);
       return () -> {};
     }
@@ -164,6 +176,7 @@ final class ClusterChanges {
           await(
               params.deadline(START_MAX),
               () -> {
+                // Replacing a node without naming a successor drains it.
                 if (change == Change.DRAIN) {
                   var _ = controllers.replace(affected.id(), Optional.empty());
                   return Optional.empty();
@@ -208,6 +221,7 @@ final class ClusterChanges {
                     case ADD -> missingShare(controllers, affected.added().orElseThrow());
                     case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION ->
                         throw new AssertionError(change);
+                    // After a lost disk, it is enough that the region's controllers answer.
                     case LOSE_DISK -> {
                       var _ = controllers.region();
                       yield Optional.empty();
@@ -234,6 +248,10 @@ final class ClusterChanges {
     checkResults.accept(new CheckResult(CheckResult.CLUSTER, "adapted", verdict));
   }
 
+  /**
+   * Says what is left of a lost node's replacement; empty if no log moves and no partition is on
+   * that node.
+   */
   private static Optional<String> remaining(ControllerCalls controllers, Affected lost)
       throws RefusedException {
     RegionEntry region = controllers.region();
@@ -254,7 +272,10 @@ final class ClusterChanges {
         : Optional.of(added + " has no partition yet");
   }
 
-  /** Repeats a question until nothing is missing. Returns what is. */
+  /**
+   * Repeats a question until it reports nothing missing. Returns what is still missing at the
+   * deadline.
+   */
   private Optional<String> await(TimeLimit deadline, Question<RuntimeException> question)
       throws InterruptedException {
     return params.stopSignal().await(deadline, RETRY_INTERVAL, question);

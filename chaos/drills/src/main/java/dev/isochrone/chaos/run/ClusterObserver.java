@@ -51,7 +51,7 @@ public final class ClusterObserver implements AutoCloseable {
     this(deployment::nodes, deployment::clientConfig);
   }
 
-  /** The same for any servers. */
+  /** Connects to any cluster, given its nodes and the configuration of a client. */
   public ClusterObserver(
       Supplier<List<LocalDeployment.Server>> nodes, Supplier<ClientConfig> config)
       throws RefusedException {
@@ -78,7 +78,10 @@ public final class ClusterObserver implements AutoCloseable {
             .collect(Collectors.toSet()));
   }
 
-  /** One late answer of a busy server must not end a run of drills. */
+  /**
+   * Connects, and tries again while the cluster is unreachable. One late answer of a busy server
+   * must not end a run of drills.
+   */
   private IsochroneClient openClient() throws RefusedException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -91,7 +94,11 @@ public final class ClusterObserver implements AutoCloseable {
     }
   }
 
-  /** Returns the node at a server's address. Each new disk gives it a longer or later name. */
+  /**
+   * Returns the directory's node at a server's address. Each new disk joins as another node, such
+   * as {@code eu-west-a-disk2} after {@code eu-west-a}, so the greatest name is taken as the
+   * current one.
+   */
   public static Optional<NodeEntry> nodeOf(LocalDeployment.Server server, Directory directory) {
     return directory.region(server.region()).stream()
         .flatMap(region -> region.nodes().values().stream())
@@ -110,6 +117,7 @@ public final class ClusterObserver implements AutoCloseable {
   SortedMap<NodeId, Outcome<NodeStatus>> status() {
     View current = view;
     SortedMap<NodeId, Outcome<NodeStatus>> statuses = new TreeMap<>();
+    // If a server appears under the names of several disks, an answer wins over a refusal.
     current
         .client()
         .status()

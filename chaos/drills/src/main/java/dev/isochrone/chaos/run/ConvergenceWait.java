@@ -83,6 +83,8 @@ public final class ConvergenceWait {
       Duration since,
       SortedSet<String> missing) {
     long closedAgo = nodeStatus.clock().millis() - replica.closed().millis();
+    // The replica has its own region's writes if its closed timestamp is later than the start of
+    // this wait. It has a peer's changes if their lag is less than the time since that start.
     if (closedAgo >= since.toMillis()) {
       missing.add(node + " lacks the latest writes of its own region");
     }

@@ -15,7 +15,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Starts servers with other disks than their own, and gives these back. Not thread-safe. */
+/**
+ * Restarts servers with an empty, incomplete or older disk, and gives them their own disks back
+ * when the fault ends. Then checks that no server has joined a partition with a disk that lacks its
+ * logs. Not thread-safe.
+ */
 final class DiskFaults {
   private final LocalDeployment deployment;
   private final Consumer<CheckResult> checkResults;

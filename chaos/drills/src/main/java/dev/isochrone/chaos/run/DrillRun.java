@@ -34,13 +34,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One run of a drill, from calibration to the check results:
+ * One run of a {@link Drill}: a test in which clients use a cluster of real processes while faults
+ * strike it. The clients' operations are recorded, and checked at the end. The run goes through
+ * these phases:
  *
  * <pre>
  *   tables, clients -> CALIBRATION -> FAULTS, round by round -> HEALING -> SETTLING -> checks
  * </pre>
  *
- * However the run ends, faults are removed, workers are stopped, and tables are dropped if the
+ * <p>However the run ends, faults are removed, workers are stopped, and tables are dropped if the
  * cluster responds. The caller's thread runs the drill.
  */
 public final class DrillRun {
@@ -50,10 +52,15 @@ public final class DrillRun {
    */
   private static final Duration WORK_AFTER_HEALING = Duration.ofSeconds(3);
 
-  /** How often a supervisor looks for servers that ended. */
+  /**
+   * How often the drill looks for servers that have ended, to restart them as a supervisor does.
+   */
   private static final Duration RESTART_INTERVAL = Duration.ofSeconds(2);
 
-  /** Before an added round. Without it, a slow machine would do little but restart servers. */
+  /**
+   * How long clients work without faults before a round is added. Without this rest, a slow machine
+   * would do little but restart servers.
+   */
   private static final Duration REST_MAX = Duration.ofMinutes(1);
 
   private static final int ADDED_ROUNDS_MAX = 10;
@@ -101,8 +108,8 @@ public final class DrillRun {
     }
 
     /**
-     * If the run was ended early, the cluster had no chance to recover, so a problem is
-     * inconclusive.
+     * Returns the verdict on a recovery. A problem fails it, unless the run was ended early: the
+     * cluster then had no chance to recover, so the verdict is inconclusive.
      */
     Verdict recovery(String subject, Optional<String> problem, Figures figures) {
       return problem.isPresent() && stopSignal.isRequested()
@@ -201,7 +208,10 @@ public final class DrillRun {
     leavePhase(Phase.Kind.FAULTS, from);
   }
 
-  /** Gives a slow machine more time, under the same faults. */
+  /**
+   * Repeats the faults until the clients have made the drill's minimum of commits, and checks that
+   * minimum. This gives a slow machine more time under the same faults.
+   */
   private void addRoundsUntil(CommitMinimum minimum, Nemesis nemesis)
       throws IOException, InterruptedException {
     List<TimedFault> faults = drill.repeatableFaults();
@@ -243,6 +253,11 @@ public final class DrillRun {
     }
   }
 
+  /**
+   * Performs the steps of one round, each at its time. The round's clock stands still while the
+   * listener handles an expired fault, and while a step waits for the cluster. So {@code
+   * startNanos} moves forward by these times.
+   */
   private void run(Schedule schedule, Nemesis nemesis) throws IOException, InterruptedException {
     long startNanos = params.ticker().nanos();
     for (Schedule.Step step : schedule.steps()) {
@@ -311,6 +326,7 @@ public final class DrillRun {
               "ran to completion",
               new Verdict.Inconclusive("the run was ended early", figures)));
     }
+    // The list has the phases in their order: 0 is calibration, and 2 is healing.
     WaitTimeChecker waitTimes = new WaitTimeChecker(history(), phases.get(0).toNanos());
     SortedMap<String, Duration> limits = new TreeMap<>(drill.limits().unansweredMax());
     for (String workload : drill.workloads()) {

@@ -42,8 +42,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the homes of the workloads' rows, fails regions over, and splits and merges partitions, as
- * an operator does, and tells the workloads what to expect. Not thread-safe.
+ * Moves the homes of the workloads' rows, fails regions over and back, sets region leases, and
+ * splits and merges partitions, as an operator does. It tells the workloads of each new home epoch
+ * and each failover, so that their checks know what to expect.
+ *
+ * <p>Rows are named by their {@code ruleHome}: the region that their table's placement gives them,
+ * wherever they have moved since. Not thread-safe.
  */
 final class HomeChanges implements AutoCloseable {
   /** The controllers may have to elect a leader first, and servers to start again. */
@@ -59,7 +63,7 @@ final class HomeChanges implements AutoCloseable {
   private @Nullable IsochroneClient client;
   private int splits;
 
-  /** Calls of an operator. */
+  /** Calls that an operator makes through a client, such as a move. */
   private interface Order<T> {
     T give(IsochroneClient operator) throws IOException, RefusedException, InterruptedException;
   }
@@ -163,6 +167,10 @@ final class HomeChanges implements AutoCloseable {
     return table.placement().rule() instanceof HomeRule.ByRegionColumn;
   }
 
+  /**
+   * Fails a region over, and waits until the heir serves its rows. The returned removal waits until
+   * the region is back and has handed in its late writes, and then tells the workloads.
+   */
   private Nemesis.FaultRemoval failOver(Region region, Optional<Region> heir) throws IOException {
     boolean isDown = isDown(region);
     return order(
@@ -200,6 +208,7 @@ final class HomeChanges implements AutoCloseable {
         .noneMatch(state -> state.server().region().equals(region) && state.pid().isPresent());
   }
 
+  /** Converts the preview of one table for the checker. Without a time, any write may be lost. */
   private static FailedRegion.Preview named(FailoverPreview.TableChange table) {
     FailoverPreview.Loss loss = table.lost();
     return new FailedRegion.Preview(
@@ -212,7 +221,10 @@ final class HomeChanges implements AutoCloseable {
     return HybridTime.parse(time.toString());
   }
 
-  /** The preview of a failback waits until the failover has ended. */
+  /**
+   * Checks that the failover ends. It asks for the preview of a failback, because that call waits
+   * until the failover has ended.
+   */
   private void awaitEnd(Region region) throws IOException {
     Optional<List<TableName>> _ =
         check("failover ends", region, operator -> operator.failovers().previewFailBack(region));
@@ -253,7 +265,10 @@ final class HomeChanges implements AutoCloseable {
         order("the change of leases", operator -> operator.failovers().setLeases(settings));
   }
 
-  /** Waits for killed nodes first, because their region can't spare another one before. */
+  /**
+   * Begins a split, and returns the check that it ends. It first waits for killed nodes to return,
+   * because their region can't spare another node for the next kill before that.
+   */
   private Nemesis.FaultRemoval split(Region region, int partition) throws IOException {
     splits++;
     Optional<PartitionSplit> split =
@@ -276,6 +291,7 @@ final class HomeChanges implements AutoCloseable {
             "the list of partitions",
             operator -> patiently(() -> Optional.of(operator.partitions().layout(region))));
     split(region, before.partitions().get(splits % before.partitions().size()).id()).run();
+    // The split has given its child the next unused partition number.
     int child = before.entries().size();
     Optional<PartitionMerge> begun =
         check(

@@ -21,10 +21,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides from the lines of the servers' logs which server to kill, once for each step of a
- * protocol. A node is spared until the node that was killed before in its region serves again,
- * because the region would lose its majority. If no server can be killed for a step, the step waits
- * for its next line. Pure; not thread-safe.
+ * Decides which server to kill when, so that a {@link Protocol}, such as a move of homes, suffers
+ * one kill at each of its steps. It reads the lines of the servers' logs. When a line shows a step,
+ * the victim is the server that logged it, or the step's counterpart: a partition leader in another
+ * affected region. The seed decides which of them is tried first.
+ *
+ * <p>A node is spared until the node that was killed before in its region serves again, because the
+ * region would lose its majority. If no server can be killed for a step, the step waits for its
+ * next line. Pure; not thread-safe.
  */
 final class KillPlanner {
   static final Pattern LEADS = Pattern.compile("partition \\d+: this node leads");
@@ -37,10 +41,14 @@ final class KillPlanner {
   private final List<Region> regions;
   private final Predicate<Server> isRunning;
 
-  /** The steps without a kill, and whether their counterpart is the first choice. */
+  /**
+   * The steps that have had no kill yet. The value says whether the counterpart is tried before the
+   * server that logged the step.
+   */
   private final Map<Protocol.Step, Boolean> open = new LinkedHashMap<>();
 
   private final SortedMap<Region, Server> leaders = new TreeMap<>();
+  /** The servers that were killed, and have not logged yet that they serve again. */
   private final Set<Server> away = new HashSet<>();
 
   /**
@@ -59,7 +67,9 @@ final class KillPlanner {
     protocol.steps().forEach(step -> open.put(step, random.nextBoolean()));
   }
 
-  /** Notes that a node leads, as the cluster said before the first line. */
+  /**
+   * Notes that a node leads its region. The caller reports the leaders from before the first line.
+   */
   void onLeader(Server node) {
     leaders.put(node.region(), node);
   }
@@ -90,6 +100,10 @@ final class KillPlanner {
     return line.groupCount() == 0 ? Optional.empty() : Optional.of(new Region(line.group(1)));
   }
 
+  /**
+   * Returns whether this server's line counts for the step. For a step of region A or B, the server
+   * must be in that region, and a region that the line names must be the other of the two.
+   */
   private boolean isActor(Protocol.Step step, Server server, Optional<Region> named) {
     return step.actor() == Protocol.Actor.ANY
         || (server.region().equals(regions.get(step.actor() == Protocol.Actor.A ? 0 : 1))
@@ -100,6 +114,7 @@ final class KillPlanner {
     return regions.get(step.actor() == Protocol.Actor.A ? 1 : 0);
   }
 
+  /** Returns the servers that may be killed for a step, in the order in which they are tried. */
   private List<Server> candidates(Protocol.Step step, Server actor, Optional<Region> named) {
     List<Server> candidates = new ArrayList<>(List.of(actor));
     for (Server leader : leaders.values()) {

@@ -19,8 +19,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Injects faults into a cluster and removes them. Closing it removes all remaining faults, even if
- * some removals fail. Not thread-safe.
+ * Injects a drill's faults into a cluster and removes them; the name is that of Jepsen's fault
+ * injector. Injecting a fault returns a {@code FaultRemoval}, which runs when the fault's time is
+ * over. For a lasting change, such as a split, the removal undoes nothing, but waits for the
+ * change's end and checks it.
+ *
+ * <p>Closing the nemesis removes all remaining faults, even if some removals fail. Not thread-safe.
  */
 final class Nemesis implements AutoCloseable {
   private static final Duration RESTART_MAX = Duration.ofMinutes(2);
@@ -172,7 +176,10 @@ final class Nemesis implements AutoCloseable {
     };
   }
 
-  /** Restarts no more servers after one that does not serve again, or after a stop signal. */
+  /**
+   * Kills and restarts the servers one after the other, and lets the cluster catch up after each.
+   * Stops early if a server does not serve again, or at a stop signal.
+   */
   private void restartInTurn(SortedSet<String> servers) throws IOException, InterruptedException {
     for (String server : servers) {
       if (params.stopSignal().isRequested()) {
@@ -185,7 +192,7 @@ final class Nemesis implements AutoCloseable {
       } catch (IOException e) {
         return; // Checked in the healing phase.
       }
-      // If it takes longer, the drill goes on, and its checks see what follows.
+      // If catching up takes longer, the drill goes on, and its checks see what follows.
       var _ =
           params
               .stopSignal()

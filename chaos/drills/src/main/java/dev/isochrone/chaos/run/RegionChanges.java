@@ -34,11 +34,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Lets regions join a cluster, or return to it after the others have dropped the changes that they
- * lack. In both cases they get copies of all rows. Also removes regions as an operator does. Not
+ * The faults of a drill that concern whole regions. A new region joins, or a region returns after
+ * the others have dropped the changes that it lacks from their outboxes. In both cases the region
+ * must get a copy of all rows. A region can also be removed, as an operator does it. Not
  * thread-safe.
  *
- * @param workloads learn which writes the preview of a removal named
+ * @param workloads learn which writes the preview of a removal named as possibly lost
  */
 record RegionChanges(
     DrillRun.Params params,
@@ -51,12 +52,16 @@ record RegionChanges(
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
   private static final Duration STATUS_MAX = Duration.ofSeconds(2);
 
+  /** The share of the fullest region's rows that a region must have after its copy. */
   private static final double ROWS_MIN = 0.9;
 
   /** The controllers may have to elect a leader first, or to start again. */
   private static final Duration REMOVAL_BEGIN_MAX = Duration.ofMinutes(2);
 
-  /** The links say that all rows have arrived, so only the latest writes may be missing. */
+  /**
+   * How long to wait for the row counts. The links already say that all rows have arrived, so only
+   * the latest writes may be missing.
+   */
   private static final Duration ROWS_MAX = Duration.ofSeconds(15);
 
   /**
@@ -204,7 +209,10 @@ record RegionChanges(
     check(question, region, params.millisSince("change_ms", beginNanos), problem);
   }
 
-  /** Clients write meanwhile, so a region may have a few rows less than another. */
+  /**
+   * Reports a region that has clearly fewer rows than the fullest one. Clients write meanwhile, so
+   * a small difference is allowed.
+   */
   private static Optional<String> missingRows(List<NodeStatus> nodes, Region region) {
     SortedMap<Region, Long> rows = new TreeMap<>();
     for (NodeStatus node : nodes) {
@@ -220,10 +228,14 @@ record RegionChanges(
         : Optional.empty();
   }
 
-  /** Every partition of the other regions must have a link; one without a leader has none. */
+  /**
+   * Describes a link to the region that does not meet the condition, or is missing. Every partition
+   * of the other regions must have such a link; a partition without a leader has none.
+   */
   private Optional<String> wrongLink(
       List<NodeStatus> nodes, Region region, Predicate<ReplicaStatus.Link> condition) {
     SortedSet<String> unlinked = new TreeSet<>();
+    // Partition 0 is expected even of a region none of whose nodes answers.
     params.deployment().nodes().stream()
         .filter(server -> !server.region().equals(region))
         .forEach(server -> unlinked.add(server.region() + "/0"));

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Counts the commits in doubt that the controllers end from now on, by their logs. */
+/**
+ * Counts the transactions in doubt whose outcome the controllers decide; such a decision is a
+ * ruling. It reads the controllers' logs, from the time of its creation on.
+ */
 final class RuledCommits {
   private static final Pattern RULING = Pattern.compile("transaction (\\S+) was in doubt");
 
@@ -25,7 +28,7 @@ final class RuledCommits {
     logs.forEach(LogFollower::skipToEnd);
   }
 
-  /** Inconclusive if there were none. */
+  /** Passes if there was a ruling, and is inconclusive otherwise. */
   CheckResult check() throws IOException {
     Set<String> ids = new HashSet<>();
     for (LogFollower log : logs) {

@@ -11,14 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Configures nodes to give up a region that is away within seconds, for {@code outlast}. */
+/**
+ * Makes nodes keep changes for an unreachable region for only 15 seconds. The fault {@code outlast}
+ * needs that: it keeps a region down until the others have dropped the changes that it lacks.
+ */
 public final class SmallOutboxes {
-  /** Longer than a killed leader needs to be replaced. */
+  /**
+   * The line for a node's configuration. The age is longer than the election after a killed leader.
+   */
   private static final String SETTING = "disk: {outbox-age: 15s}\n";
 
   private SmallOutboxes() {}
 
-  /** Spares a drill the restart of all nodes. Call it before the cluster starts. */
+  /**
+   * Gives all nodes the limit if the drill has the fault {@code outlast}, which spares the drill a
+   * restart of all nodes. Call it before the cluster starts.
+   */
   public static void prepare(LocalDeployment deployment, Drill drill) throws IOException {
     if (drill.faults().stream()
         .anyMatch(timed ->

@@ -24,17 +24,24 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Follows the logs of all servers, kills those that a {@link KillPlanner} chooses, and starts them
- * again. That happens on threads of its own, because the drill's thread waits for the protocol
- * meanwhile. Only the drill's thread calls this class.
+ * Runs the fault {@code kill at every step of ...}: follows the logs of all servers, kills those
+ * that a {@link KillPlanner} chooses, and starts them again. That happens on threads of its own,
+ * because the drill's thread waits for the protocol meanwhile. Only the drill's thread calls this
+ * class.
  */
 final class StepKills {
   private static final Duration READ_INTERVAL = Duration.ofMillis(5);
 
-  /** With the start of a JVM, this is longer than an election. */
+  /**
+   * How long a killed server stays down. Together with the start of its JVM, this is longer than an
+   * election.
+   */
   private static final Duration DOWN_TIME = Duration.ofSeconds(2);
 
-  /** The last steps can follow the change that the drill waits for. */
+  /**
+   * How long to wait for steps that have not been logged when the fault ends. The last steps can
+   * come after the change that the drill waits for.
+   */
   private static final Duration LAST_STEPS_MAX = Duration.ofSeconds(15);
 
   private final DrillRun.Params params;
@@ -44,7 +51,7 @@ final class StepKills {
   private final RandomGenerator random;
   private final Consumer<CheckResult> checkResults;
 
-  /** Each ends when its server was started again. */
+  /** One task for each kill. A task ends when its server has been started again. */
   private final List<Future<?>> kills = new CopyOnWriteArrayList<>();
 
   /** See {@link KillPlanner#maySpare}. */
@@ -119,7 +126,8 @@ final class StepKills {
     TimeLimit deadline = params.deadline(timeout);
     awaitRestarts(); // A fork can end before them, and the next wait fails if a server is down.
     deployment.awaitHealthy(timeout);
-    // A node answers before it logs that it serves.
+    // The planner spares a region until its killed node logs that it serves, and a node answers
+    // requests before it logs that.
     while (maySpare && !deadline.isExpired() && !params.stopSignal().isRequested()) {
       params.stopSignal().sleep(READ_INTERVAL);
     }

@@ -28,7 +28,8 @@ public final class StopSignal {
   }
 
   /**
-   * Repeats a question until nothing is missing, the deadline, or the end. Returns what is missing.
+   * Repeats a question until it reports nothing missing, the deadline passes, or the end is
+   * requested. Returns what is still missing; a refusal counts as missing.
    */
   public <E extends Exception> Optional<String> await(
       TimeLimit deadline, Duration interval, Question<E> question) throws InterruptedException, E {

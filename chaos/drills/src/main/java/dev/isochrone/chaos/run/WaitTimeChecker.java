@@ -62,8 +62,8 @@ public final class WaitTimeChecker {
   }
 
   /**
-   * Checks each kind of a workload's requests in each region. The limit holds as it is, because an
-   * outage does not end sooner on a faster machine.
+   * Checks each kind of a workload's requests in each region. Here the longest wait before the
+   * faults is not added to the limit, because an outage does not end sooner on a faster machine.
    */
   List<CheckResult> checkKinds(String workload, List<String> kinds, Optional<Duration> limit) {
     var limits =

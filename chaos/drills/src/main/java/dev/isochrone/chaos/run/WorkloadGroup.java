@@ -57,7 +57,10 @@ public final class WorkloadGroup implements AutoCloseable {
     workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
   }
 
-  /** Returns the workloads whose single rows have homes; transactions have their own checks. */
+  /**
+   * Returns the workloads whose rows have homes and are written without transactions. Workloads
+   * with transactions have their own checks.
+   */
   List<DrillWorkload> homed() {
     return workloads.stream()
         .filter(workload -> workload.table().placement().locality().isHomed())

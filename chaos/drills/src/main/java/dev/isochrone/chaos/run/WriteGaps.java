@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The longest times in which no write was acknowledged while a node was replaced. Pure.
+ * The longest times in which no write to a region's rows was acknowledged while the cluster
+ * changed, for example while a node was replaced. Pure.
  *
- * @param nanos the longest one during which a majority of the old nodes was up
- * @param withoutMajorityNanos the longest one that began with another node down, so that nothing
- *     could be written until it was back
+ * @param nanos the longest gap during which a majority of the old nodes was up
+ * @param withoutMajorityNanos the longest gap that overlaps the kill of another node during a
+ * replacement, so that nothing could be written until that node was back
  */
 record WriteGaps(long nanos, long withoutMajorityNanos) {
   /** An election takes up to 3 s; a change of the members may add 2 s. */
@@ -71,7 +72,8 @@ record WriteGaps(long nanos, long withoutMajorityNanos) {
   /**
    * Checks that writes paused no longer than for an election.
    *
-   * @param before the same without faults, so that a slow machine does not cause a failure
+   * @param before the gaps without faults; they are added to the limit, so that a slow machine does
+   * not cause a failure
    */
   CheckResult check(WriteGaps before) {
     Figures figures =

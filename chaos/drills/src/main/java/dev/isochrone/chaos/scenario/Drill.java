@@ -169,7 +169,10 @@ public record Drill(
     return cluster.isEmpty() && next.cluster.isEmpty() && !changesCluster() && !next.replaysLogs();
   }
 
-  /** Returns the faults of added rounds. Operations such as splits can't repeat without end. */
+  /**
+   * Returns the faults to repeat in rounds that are added for lack of commits. Changes of the
+   * cluster, such as splits, are left out, because they can't repeat without end.
+   */
   public List<TimedFault> repeatableFaults() {
     return faults.stream().filter(timed -> !timed.fault().waitsForCluster()).toList();
   }

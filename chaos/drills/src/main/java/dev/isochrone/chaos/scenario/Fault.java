@@ -5,7 +5,10 @@ import dev.isochrone.model.table.LeasePolicy;
 import java.time.Duration;
 import java.util.OptionalInt;
 
-/** A temporary fault. {@link FaultText} defines the text syntax. */
+/**
+ * A fault that a drill injects for some time, or a change that it makes as an operator. {@link
+ * FaultText} defines the text syntax.
+ */
 public sealed interface Fault {
   /** A fault of some servers. */
   sealed interface OfServers extends Fault {
@@ -21,8 +24,8 @@ public sealed interface Fault {
   record Kill(ServerSelector targets) implements OfServers {}
 
   /**
-   * A server is killed at each step of a protocol, and started again soon. Ends when no step is
-   * left, or none follows.
+   * A server is killed at each step of a protocol, and started again soon. The fault ends when
+   * every step has had its kill, or no further step is logged.
    */
   record KillAtSteps(Protocol protocol) implements Fault {
     /** With fewer regions, steps would find no region that can spare a node. */
@@ -55,8 +58,8 @@ public sealed interface Fault {
   }
 
   /**
-   * Servers come or go for good. Begins when that has started, and ends when the cluster has
-   * adapted to it.
+   * Servers come or go for good. The fault begins when the change has started, and ends when the
+   * cluster has adapted to it.
    */
   record ChangeCluster(ServerSelector targets, Change change) implements OfServers {
     /** What happens to each of the servers. */
@@ -111,10 +114,11 @@ public sealed interface Fault {
   }
 
   /**
-   * An heir gets the rows of a region, which other faults kill or cut off. Ends when the region is
-   * back and has handed in its late writes.
+   * An heir gets the rows of a region, which other faults kill or cut off. The fault ends when the
+   * region is back and has handed in its late writes.
    *
-   * @param heir empty for the region's standby, which alone keeps commits over regions whole
+   * @param heir empty for the region's standby. Only a failover to the standby keeps transactions
+   * over several regions whole
    */
   record FailOver(int region, OptionalInt heir) implements ChangeHomes {
     public FailOver {
@@ -136,9 +140,10 @@ public sealed interface Fault {
     }
   }
 
-  /** Regions need leases to serve their rows. Begins when all nodes obey that. */
+  /** Regions need leases to serve their rows. The fault begins when all nodes obey the leases. */
   record UseLeases(Duration length) implements ChangeHomes {
     public UseLeases {
+      // The constructor of the settings rejects an invalid length.
       var _ = new LeasePolicy.Settings(length, Duration.ZERO);
     }
   }

@@ -198,6 +198,10 @@ final class FaultText {
         direction.equals("ahead") ? difference : difference.negated());
   }
 
+  /**
+   * Creates a network fault; {@code oneWay} is the number of the pattern's group that matches "one
+   * way".
+   */
   private static Fault degradeNetwork(Matcher matcher, int oneWay, Toxic toxic) {
     return new Fault.DegradeNetwork(
         servers(matcher, 1), servers(matcher, 2), matcher.group(oneWay) != null, toxic);

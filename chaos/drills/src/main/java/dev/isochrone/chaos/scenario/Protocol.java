@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A protocol at whose steps a drill kills servers. A step is known by the line that a server logs
- * after it.
+ * A protocol of the servers, such as a move or a split, at whose steps a drill kills servers. A
+ * step is recognized by the line that a server logs after it. The victim is that server, or the
+ * step's {@code Counterpart} in another region. In the patterns, {@code REGION} matches the name of
+ * a region.
  *
  * <p>A region never loses two nodes at once. So the counterparts are chosen such that, of three
- * regions, one that logs the next step still has all its nodes.
+ * regions, the region that logs the next step still has all its nodes.
  */
 public enum Protocol {
   /** A region gets a copy of all rows. */
@@ -68,7 +70,10 @@ public enum Protocol {
       freeze("old home freezes", Actor.B, OTHER_HOME),
       received("new home has the last write", Actor.A, OTHER_HOME)),
 
-  /** A partition splits. All steps are in one region, so each needs its own split. */
+  /**
+   * A partition splits. All steps are in one region, which can't lose two nodes at once, so each
+   * step needs its own split.
+   */
   SPLIT(
       "a split",
       step("parent sums rows", "sums the rows of partition", NONE),
@@ -99,7 +104,10 @@ public enum Protocol {
     }
   }
 
-  /** The region whose line counts. A line of A or B may only name the other one. */
+  /**
+   * The region whose log line counts for a step. If a line of A names a region, it must name B, and
+   * the reverse.
+   */
   public enum Actor {
     ANY,
     A,
@@ -109,11 +117,11 @@ public enum Protocol {
   /** The partition leader that may be killed instead of the server that took a step. */
   public enum Counterpart {
     NONE,
-    /** That of the region that the line names. */
+    /** The leader in the region that the line names. */
     NAMED_REGION,
-    /** That of a region that the line does not name. */
+    /** A leader in a region that the line does not name. */
     THIRD_REGION,
-    /** That of B for a step of A, and that of A for a step of B. */
+    /** The leader in B for a step of A, and the leader in A for a step of B. */
     OTHER_HOME
   }
 

@@ -94,9 +94,11 @@ final class AnswerConverter {
   }
 
   /**
-   * If the first answer was lost, the repeated refusal contains the current row, not the one that
-   * caused the refusal. If the condition was that the row does not exist, the current row may be
-   * deleted again. Such a row does not explain the refusal, so it is omitted.
+   * Converts the refusal of a conditional write, with the version that made the condition fail.
+   *
+   * <p>If the first answer was lost, the repeated refusal contains the current row, not the one
+   * that caused the refusal. If the condition was that the row does not exist, the current row may
+   * be deleted again. Such a row does not explain the refusal, so its version is omitted.
    */
   private static Answer conditionFailed(Action.WriteIf write, Refusal refusal) {
     return new Answer.ConditionFailed(

@@ -50,7 +50,7 @@ final class BackupWorkload implements WorkloadDefinition {
   private final WorkloadContext context;
   private final AtomicLong writerIds = new AtomicLong();
 
-  // Only the worker uses them, and the check after its end.
+  // Only the worker uses these fields, and the check after the worker has ended.
   private @Nullable Path directory;
   private @Nullable Archive archive;
   private @Nullable BackupWriter writer;
@@ -149,7 +149,10 @@ final class BackupWorkload implements WorkloadDefinition {
     }
   }
 
-  /** Otherwise the status would report the age of this backup for good. */
+  /**
+   * Deletes the backup's files, and its entry in the cluster. Otherwise {@code status} would report
+   * the age of this backup for good.
+   */
   @Override
   public void cleanUp() throws RefusedException {
     if (directory == null) {

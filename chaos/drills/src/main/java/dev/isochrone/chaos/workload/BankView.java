@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A continuous view of the bank. It must equal its query as of its moment, and catch up in the end.
+ * Checks a continuously refreshed materialized view of the bank's totals by region. During the
+ * drill, the view must equal its query as of the view's moment. After the drill, it must catch up
+ * with the table.
  */
 final class BankView {
   private static final String QUERY =

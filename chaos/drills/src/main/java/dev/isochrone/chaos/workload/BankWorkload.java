@@ -31,12 +31,13 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Moves money between accounts in all regions, and adds them up in read-only transactions. Each
- * transfer also inserts a receipt, so the history is a set of receipts, and the receipts explain
- * each final balance. An account without a row has its first balance.
+ * Moves money between accounts in all regions, and audits them: read-only transactions add up all
+ * balances, and must always find the same total. Each transfer also inserts a receipt into the same
+ * table. So the recorded history is a set of receipts, and the receipts must explain each final
+ * balance. An account without a row has its first balance.
  *
- * <p>The receipt of a transfer that a failover has lost must be in the conflict log, and explains
- * no balance.
+ * <p>If a failover has lost a transfer, its receipt must be in the conflict log, and explains no
+ * balance.
  */
 sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload {
   static final int FIRST_BALANCE = 100;
@@ -131,6 +132,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
       rows.put(context.tableKey(row.key()), row.versions().get(0).value().orElseThrow());
     }
     SortedMap<String, Long> balances = new TreeMap<>();
+    // This takes the accounts out of `rows`, so that only the receipts remain.
     for (String account : accounts) {
       balances.put(
           account, balance(Optional.ofNullable(rows.remove(account)).map(BankWorkload::document)));

@@ -13,12 +13,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Remembers how the homes of a workload's rows changed, and checks that. Not thread-safe. */
+/**
+ * Remembers the moves and failovers of a workload's rows during a drill. Afterwards checks that the
+ * rows had one home at a time, and that a failover's lost writes were announced and recorded. Not
+ * thread-safe.
+ */
 final class HomeChecks {
   private final WorkloadContext context;
   private final WorkloadDefinition definition;
 
-  /** By the region that the table's rule gives. */
+  /**
+   * The home epoch after the last move, by the region that the table's rule makes the rows' home.
+   */
   private final SortedMap<Region, Integer> lastEpochs = new TreeMap<>();
 
   private final List<FailedRegion> failovers = new ArrayList<>();

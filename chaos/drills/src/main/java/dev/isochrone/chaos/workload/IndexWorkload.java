@@ -22,9 +22,12 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Writes owners and their items over JDBC, from all regions. Owners have a unique name, items a
- * serial and a foreign key with an index. All workers use the newest few owners and names, so they
- * race for the constraints; and they move on, so what a race has broken stays for the check.
+ * Tests indexes, constraints and sequences under faults. It writes owners and their items over
+ * JDBC, from all regions. Owners have a unique name; items have a serial and a foreign key with an
+ * index.
+ *
+ * <p>All workers use the newest few owners and names, so they race for the constraints. They keep
+ * moving on to newer owners, so damage from a race is not overwritten before the check.
  */
 final class IndexWorkload implements WorkloadDefinition {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
@@ -169,7 +172,8 @@ final class IndexWorkload implements WorkloadDefinition {
 
   @Override
   public synchronized List<CheckResult> check(History history) throws RefusedException {
-    // First, because the tables are read one after the other.
+    // This waits for unfinished commits. It comes first, because the tables are read one after the
+    // other, and must not change in between.
     List<CheckResult> results = new ArrayList<>(List.of(LeftTransactions.check(context)));
     for (Region region : context.remainingRegions()) {
       context.refreshDirectory(region); // Its client was idle, and may know only former nodes.

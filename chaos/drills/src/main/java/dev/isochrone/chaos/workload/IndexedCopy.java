@@ -90,7 +90,10 @@ record IndexedCopy(
     }
   }
 
-  /** The key of an entry is its bucket, a mark and the value, and the row unless it is unique. */
+  /**
+   * Decodes an index entry. Its key has three parts: a bucket, a one-byte mark followed by the
+   * value, and the row's key. An entry of a unique index has the row's key in a field instead.
+   */
   private static Entry parse(ScannedRow entry) {
     Bytes marked = ((KeyPart.Binary) entry.key().parts().get(1)).value();
     return new Entry(

@@ -45,7 +45,10 @@ final class LeftTransactions {
             Figures.NONE.with(TransactionFigures.IN_DOUBT, left.size())));
   }
 
-  /** The state of each transaction by its id. A node that does not answer counts as one. */
+  /**
+   * Returns the state of each transaction that is committing, by its id. A node that does not
+   * answer counts as one such transaction.
+   */
   private static SortedMap<String, String> committing(IsochroneClient client) {
     SortedMap<String, String> states = new TreeMap<>();
     client

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads lists of all regions and appends to them in transactions, for the {@link
- * ListAppendChecker}. No transaction is repeated, so the checker also sees the reads of aborted
+ * ListAppendChecker}. No transaction is retried, so the checker also sees the reads of aborted
  * ones. Like {@link BankWorkload}, it needs drills that lose no writes.
  */
 sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload {
@@ -128,6 +128,7 @@ sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload 
       outcome = Outcome.COMMITTED;
 
     } catch (RefusedException e) {
+      // Before the commit, the outcome is still ABORTED. So only a refused commit can be UNKNOWN.
       outcome = e.refusal().kind() == RefusalKind.UNKNOWN ? outcome : Outcome.ABORTED;
       throw e;
     } finally {

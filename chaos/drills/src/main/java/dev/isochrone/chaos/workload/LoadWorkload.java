@@ -28,8 +28,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Replaces a table by numbered loads, which write their number to one row in each region.
- * Transactions in all regions read these rows.
+ * Tests that a load replaces all rows of a table at once. The loads are numbered, and each writes
+ * its number to one row in each region. Transactions in all regions read these rows. They must find
+ * the same number in all rows, and never an older load than one that was acknowledged or read
+ * before.
  */
 final class LoadWorkload implements WorkloadDefinition {
   private static final Duration LOAD_INTERVAL = Duration.ofSeconds(30);
@@ -79,7 +81,7 @@ final class LoadWorkload implements WorkloadDefinition {
     int number = ++begun;
     IsochroneClient client = context.client(context.regions().get(number % keys.size()));
     String name = context.table().toString();
-    // The history shows whether the table is served, also while no load can begin.
+    // This read lets the history show whether the table is served, even while no load can begin.
     loader.read(
         keys.get(0).text(),
         new Action.Read(Level.STRONG),
@@ -116,7 +118,10 @@ final class LoadWorkload implements WorkloadDefinition {
     }
   }
 
-  /** Nothing that a fault has left behind may prevent loads for good. */
+  /**
+   * Repeats loads after the faults until one commits. Nothing that a fault has left behind may
+   * prevent loads for good.
+   */
   private synchronized void loadOnceMore() throws RefusedException {
     TimeLimit deadline = TimeLimit.in(LAST_LOAD_MAX, Ticker.system());
     for (int before = begun; newest <= before; ) {

@@ -16,16 +16,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Uses the {@link Shop} from region B. One client repeats all local requests, as one operation of
- * the history. None may fail or ask another region, whatever happens outside B. Afterwards the
- * check counts the round trips of the remote requests, too.
+ * Tests that a region serves its own tenants of the {@link Shop} without other regions. One client
+ * in region B repeats all local requests, which are those with a limit of 0 round trips between
+ * regions. Each pass is one operation of the history. No local request may fail or ask another
+ * region, whatever happens outside B. Afterwards the check counts the round trips of the remote
+ * requests, too.
  *
  * <p>A node counts round trips by user, so no other client of SQL may run in B meanwhile.
  */
 final class LocalWorkload implements WorkloadDefinition {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** The least count of these is judged, because a node repeats calls to a former leader. */
+  /**
+   * How often the final check measures each request. It judges the least count, because a node
+   * repeats calls that went to a former leader.
+   */
   private static final int MEASUREMENTS = 3;
 
   /** The tenants 1 and 2 live in B, and 3 in A. */
@@ -53,7 +58,9 @@ final class LocalWorkload implements WorkloadDefinition {
   private final Region here;
   private final SqlSession sql;
 
-  /** Only the worker adds to them, and the check runs after its end. */
+  /**
+   * The failures of local requests. Only the worker adds to them, and the check runs after its end.
+   */
   private final Findings failures = new Findings();
 
   private interface Statements {

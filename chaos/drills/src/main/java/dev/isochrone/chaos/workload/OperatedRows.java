@@ -30,20 +30,27 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workload of the random operator. Each region is the first home of some hot rows, which are
- * read and overwritten, and of rows that are inserted once and sometimes deleted. Its checks hold
- * whatever becomes of the homes. Not thread-safe.
+ * The main workload of the random operator, which runs random moves, failovers and other commands
+ * on a cluster. Each region is the first home of two kinds of rows: hot rows are read and
+ * overwritten, and the others are inserted once and sometimes deleted. The checks hold whatever
+ * becomes of the homes. Not thread-safe.
  */
 public final class OperatedRows implements WorkloadDefinition {
   private static final String NAME = "rows";
   private static final int FIRST_PROCESS = 5_000;
 
-  /** Of each home; enough to meet every partition that has a quarter of the slots. */
+  /**
+   * The number of hot rows of each home; enough to meet every partition that has a quarter of the
+   * slots.
+   */
   private static final int HOT_ROWS = 16;
 
   private static final int GATEWAY_ATTEMPTS_MAX = 5;
 
-  /** Beyond the lag from which the status reports a link, so that a slow link is no failure. */
+  /**
+   * The timeout of a write that waits for all regions. It exceeds the lag from which {@code status}
+   * reports a link, so that a slow link is no failure.
+   */
   private static final Duration ALL_REGIONS_MAX = Duration.ofSeconds(15);
 
   private static final Duration INTERVAL = Duration.ofMillis(400);
@@ -59,7 +66,8 @@ public final class OperatedRows implements WorkloadDefinition {
    * Creates the workload. Sends no request yet.
    *
    * @param params its first region must stay in the cluster
-   * @param nodes each gets a worker of its own, which finds an old home that still serves
+   * @param nodes each gets a worker that sends only to this node, to notice a former home that
+   * still serves
    */
   public OperatedRows(WorkloadParams params, List<Endpoint> nodes) {
     this.context = new WorkloadContext(NAME, FIRST_PROCESS, params);
@@ -190,7 +198,10 @@ public final class OperatedRows implements WorkloadDefinition {
     }
   }
 
-  /** A call to a single node has little time, and the first one must also connect. */
+  /**
+   * Reads through one node, with several attempts. A call to a single node has a short timeout, and
+   * the first one must also connect.
+   */
   private ReadAnswer getPatiently(Endpoint node, String key) throws RefusedException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -215,10 +226,10 @@ public final class OperatedRows implements WorkloadDefinition {
   }
 
   /**
-   * Notes what the checks need to know.
+   * Notes how the round has ended, which the checks need to know.
    *
-   * @param settled the cluster as it is now; empty if it has not recovered, so that its rows prove
-   *     nothing
+   * @param settled the parameters for clients of the cluster as it is now; empty if the cluster has
+   * not recovered, so that its rows prove nothing
    */
   public void onEnd(List<Takeover> takeovers, Optional<WorkloadParams> settled) {
     this.takeovers = List.copyOf(takeovers);

@@ -54,7 +54,7 @@ final class RecordingExecutor {
     return execute(client, key, action, request, AnswerConverter::written);
   }
 
-  /** Executes a transaction, which the history has as this one write. */
+  /** Executes a transaction, and records it in the history as a single write. */
   void commit(Client client, String key, Action action, Commit commit) {
     Request<Answer> request =
         () -> {

@@ -50,8 +50,8 @@ final class RegisterWorkload implements WorkloadDefinition {
   private static final int SINGLE_NODE_WORKERS = 3;
 
   /**
-   * Conditional writes reuse the key of a read and do not count as a use, so a key gets up to 2,500
-   * operations.
+   * How often a hot key is picked before a new one replaces it. Conditional writes reuse the key of
+   * a read and do not count as a use, so a key gets up to 2,500 operations.
    */
   private static final int USES_MAX = 1_800;
 

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A schema as an ORM makes it. It is created and filled in one region, and then converted by {@code
- * ALTER} statements alone. Each tenant begins with a user, a project and a counter that have its
- * id.
+ * The SQL schema of a shop with tenants, as an ORM makes it; several workloads use it. It is
+ * created and filled in one region, and then spread over regions by {@code ALTER} statements alone.
+ * Each tenant begins with a user, a project and a counter, whose ids equal the tenant's.
  */
 final class Shop {
   private static final String STATEMENTS =

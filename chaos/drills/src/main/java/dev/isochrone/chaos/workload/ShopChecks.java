@@ -17,7 +17,10 @@ import java.util.List;
 
 /** Checks that the requests of {@link ShopWorkload} took effect whole and once. Thread-safe. */
 final class ShopChecks {
-  /** Each query returns what is left of torn or doubled commits. */
+  /**
+   * One query in each line. Each returns the rows that a torn or doubled commit has left
+   * inconsistent, so it must return none.
+   */
   private static final String PARTS =
       """
       SELECT 'order', id FROM orders o WHERE (SELECT count(*) FROM lines WHERE order_id = o.id) <> 2

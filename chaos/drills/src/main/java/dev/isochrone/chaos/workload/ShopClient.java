@@ -13,16 +13,22 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The requests of {@link ShopWorkload}. Each one that writes leaves receipts with its token, by
- * which {@link ShopChecks} finds it.
+ * Sends the requests of {@link ShopWorkload}. Each request has a unique token. A request that
+ * writes also inserts rows with its token into {@code receipts}, by which {@link ShopChecks} sees
+ * whether it has committed.
  *
- * @param tenant the one that it serves, from 1 to {@code tenants}; each lives in another region,
- *     and as many payees follow
+ * @param tenant the tenant that this client serves, from 1 to {@code tenants}; each lives in
+ * another region. The next {@code tenants} ids are a second tenant for each region, which receives
+ * the transfers
  */
 record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The intervals leave two cores room for six servers. A gap includes up to one of them. */
+  /**
+   * A kind of request, with the number of receipts that it leaves, and the interval between two
+   * requests. The intervals are long enough that two cores can also run six servers. A measured
+   * time without answers includes up to one interval.
+   */
   enum Kind {
     ORDER(1, Duration.ofSeconds(2)),
     SIGN_UP(1, Duration.ofSeconds(3)),
@@ -86,7 +92,10 @@ record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
     addReceipt(Kind.PRICE, token, tenant, 0);
   }
 
-  /** Only the advisory lock keeps two regions from counting the same run. */
+  /**
+   * Counts one run of a job by a read and a later write. Only the advisory lock keeps two regions
+   * from counting the same run.
+   */
   private void runJob(String token) throws RefusedException {
     addReceipt(Kind.LOCK, token, tenant, 0);
     sql.execute("SELECT pg_advisory_xact_lock(1)");

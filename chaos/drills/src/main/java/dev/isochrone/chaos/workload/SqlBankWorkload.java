@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The bank over JDBC. A transfer is serializable and writes what it has computed from its reads, or
- * it runs at READ COMMITTED and leaves the arithmetic to {@code UPDATE}.
+ * The {@link BankWorkload} over JDBC. A transfer is either serializable and writes what it has
+ * computed from its reads, or it runs at READ COMMITTED and leaves the arithmetic to {@code
+ * UPDATE}.
  */
 final class SqlBankWorkload extends BankWorkload {
   private static final String OF_KEY = " WHERE region = ? AND id = ?";
@@ -108,7 +109,8 @@ final class SqlBankWorkload extends BankWorkload {
               id(transfer.from()),
               transfer.wanted());
       long amount = debited.isEmpty() ? 0 : transfer.wanted();
-      // With a list of keys, the update reads its row first, and locks it afterwards.
+      // The key is given as a list on purpose: the update then reads its row first, and locks it
+      // afterwards.
       sql.execute(
           "UPDATE bank SET balance = balance + ? WHERE region = ? AND id IN (?, ?)",
           amount,

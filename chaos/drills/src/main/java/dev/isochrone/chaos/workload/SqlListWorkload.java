@@ -7,7 +7,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import java.util.List;
 
-/** The lists over JDBC, in serializable transactions. */
+/** The {@link ListWorkload} over JDBC, in serializable transactions. */
 final class SqlListWorkload extends ListWorkload {
   private final WorkloadContext context;
 

@@ -33,7 +33,10 @@ import org.postgresql.PGNotification;
  * the transaction had no effect.
  */
 final class SqlSession implements AutoCloseable {
-  /** The errors that races and faults may cause. A node with an older disk lacks the tables. */
+  /**
+   * The SQLSTATEs that races and faults may cause; any other fails the drill. {@code 42P01}
+   * (undefined table) is among them, because a node with an older disk lacks the tables.
+   */
   private static final Pattern EXPECTED = Pattern.compile("(08|23|40|5[3578])...|42P01");
 
   /** If a commit ends with one of these, it may have taken effect. */
@@ -57,7 +60,7 @@ final class SqlSession implements AutoCloseable {
     SERIALIZABLE
   }
 
-  /** The nodes that the URL names after so many failures. */
+  /** Chooses the nodes that the JDBC URL names, given how often the session has failed so far. */
   interface Hosts {
     List<Endpoint> after(int failures) throws RefusedException;
   }
@@ -118,7 +121,7 @@ final class SqlSession implements AutoCloseable {
     return rows.stream().map(row -> Long.valueOf(row.get(0))).toList();
   }
 
-  /** The same for one row. */
+  /** Returns the first column of a statement that must return exactly one row. */
   @CanIgnoreReturnValue
   long number(String sql, Object... parameters) throws RefusedException {
     return numbers(1, sql, parameters).get(0);
@@ -213,6 +216,12 @@ final class SqlSession implements AutoCloseable {
     return properties;
   }
 
+  /**
+   * Ends the transaction after an error, and converts the error to a refusal. If the URL names a
+   * single node and that node may be at fault, the next transaction connects to another one.
+   *
+   * @param mayCommit whether the failed call could have committed
+   */
   private RefusedException onError(SQLException error, boolean mayCommit) {
     String state = String.valueOf(error.getSQLState());
     String message = "SQLSTATE " + state + ", " + error.getMessage();
@@ -235,7 +244,10 @@ final class SqlSession implements AutoCloseable {
     return Refusal.of(isUnknown ? RefusalCode.OUTCOME_UNKNOWN : code, message).asException();
   }
 
-  /** The node rolls an open transaction back. The next one connects again. */
+  /**
+   * Closes the connection, so the node rolls an open transaction back. The next transaction
+   * connects again.
+   */
   @Override
   public void close() {
     Connection open = connection;

@@ -23,8 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Moves the tenants of the {@link Shop} between regions. Meanwhile clients in all regions order for
- * all tenants, race for ids and addresses, raise a price, and read. A tenant's counter has the
+ * Moves the tenants of the {@link Shop} between regions. Meanwhile clients in all regions place
+ * orders for all tenants, race for unique ids and e-mail addresses, raise a price, and read. The
+ * reads check that no row is missing or doubled; for example, a tenant's counter must equal the
  * number of its orders.
  */
 final class TenantWorkload implements WorkloadDefinition {
@@ -37,7 +38,7 @@ final class TenantWorkload implements WorkloadDefinition {
   private static final int ATTEMPTS_PER_VALUE = 4;
   private static final String ORDERS = "orders";
 
-  /** Each finds its rows in another way, and must return 0. */
+  /** Queries about one tenant. Each finds the tenant's rows in another way, and must return 0. */
   private static final List<String> DIFFERENCES =
       List.of(
           "SELECT count(*) - 1 FROM tenants WHERE id = ?",
@@ -124,9 +125,12 @@ final class TenantWorkload implements WorkloadDefinition {
     }
   }
 
-  /** All writers use the same value, and move on, so what a race has broken stays for the check. */
+  /**
+   * Tries to insert or delete a unique value for which all writers compete. After a few attempts
+   * they move on to the next value, so damage from a race is not overwritten before the check.
+   */
   private void race(WorkerContext worker, SqlSession sql, int tenant) throws RefusedException {
-    // The factor gives the ids arbiters in all regions.
+    // The factor spreads the ids, so that their arbiters are in all regions.
     long value = 1_000 * (1 + attempts.getAndIncrement() / ATTEMPTS_PER_VALUE);
     List<String> statements =
         List.of(
@@ -195,7 +199,10 @@ final class TenantWorkload implements WorkloadDefinition {
         context.checkResult("no order is lost", checkOrders(history, sql, region)));
   }
 
-  /** The cast hides the constraint from the planner. */
+  /**
+   * Reports each value that a unique column has twice. The cast hides the unique constraint from
+   * the planner, which could otherwise rely on it.
+   */
   private void requireUnique(SqlSession sql, String table, String column) throws RefusedException {
     sql.execute(
             "SELECT %s::varchar(99) FROM %s GROUP BY 1 HAVING count(*) > 1"
@@ -203,7 +210,10 @@ final class TenantWorkload implements WorkloadDefinition {
         .forEach(value -> report(Violation.ELEMENT_TWICE, table, column + " repeats " + value));
   }
 
-  /** An order that a failover has lost must be in the conflict log. */
+  /**
+   * Checks that each acknowledged order exists. If a failover has lost an order, it must be in the
+   * conflict log instead.
+   */
   private Verdict checkOrders(History history, SqlSession sql, Region region)
       throws RefusedException {
     Set<String> ids = new TreeSet<>();

@@ -106,8 +106,8 @@ final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * Missed iterations are not repeated, because they would flood the cluster as soon as it is
-   * available again.
+   * Runs one worker's loop until the pool stops. Missed iterations are not made up for, because
+   * they would flood the cluster as soon as it is available again.
    */
   private @Nullable Void work(Worker worker, AtomicLong done) throws InterruptedException {
     long due = ticker.nanos();

@@ -110,7 +110,7 @@ final class WorkloadContext implements AutoCloseable {
     return spec(placement, List.of(), key);
   }
 
-  /** The same with declared columns. */
+  /** Creates the specification of the workload's table, with declared columns. */
   TableSpec spec(TableSpec.Placement placement, List<Column> columns, String... key) {
     return new TableSpec(
         /* id= */ 1,
@@ -122,7 +122,7 @@ final class WorkloadContext implements AutoCloseable {
         TableSpec.Versions.FIRST);
   }
 
-  /** The same for a transactional table whose keys begin with their home region. */
+  /** Creates the specification of a transactional table whose keys begin with their home region. */
   TableSpec transactionalSpec() {
     return spec(
             new TableSpec.Placement(
@@ -174,12 +174,14 @@ final class WorkloadContext implements AutoCloseable {
     return newSession(region, params.client().timeout());
   }
 
-  /** The same with another timeout for its statements. */
+  /** Creates a session of SQL with this timeout for its statements. */
   SqlSession newSession(Region region, Duration timeout) {
     return newSession(nodeByNode(region, sessions.size()), timeout);
   }
 
-  /** The same with a URL that names all nodes, those of this region first. */
+  /**
+   * Creates a session of SQL whose URL names all nodes of the cluster, those of this region first.
+   */
   SqlSession newRoamingSession(Region region, Duration timeout) {
     return newSession(
         failures ->
@@ -245,7 +247,10 @@ final class WorkloadContext implements AutoCloseable {
         .filter(operation -> operation.key().startsWith(prefix));
   }
 
-  /** The same without the promise of writes that may be lost with a region. */
+  /**
+   * Returns the workload's history, in which the writes that may be lost with a removed region have
+   * an unknown outcome. So checkers don't require them.
+   */
   History excusedHistory() {
     History history = history();
     for (RemovedRegion region : removed) {

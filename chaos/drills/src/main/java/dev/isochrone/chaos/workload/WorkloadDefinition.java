@@ -40,8 +40,9 @@ interface WorkloadDefinition {
   }
 
   /**
-   * Returns the keys that stand for kinds of requests, each of which must be answered within the
-   * drill's limit. Without them, any answer counts.
+   * Returns the keys of the history that stand for kinds of requests, such as {@code order} and
+   * {@code transfer}. Each kind must be answered within the drill's limit. If there are none, any
+   * answer of the workload counts.
    */
   default List<String> kinds() {
     return List.of();

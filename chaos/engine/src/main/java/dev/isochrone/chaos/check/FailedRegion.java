@@ -7,17 +7,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A region whose rows were taken from it by a failover, and that came back.
+ * What the checkers know about a region that was failed over, and has come back since.
  *
  * @param epoch the home epoch that the failover gave to its rows
  * @param orderedNanos when the failover was ordered
- * @param fencedNanos requests that begin later must not be served by the region's old epoch
+ * @param fencedNanos from when on the region is fenced: it must not serve requests that begin later
+ * in its old epoch
  */
 public record FailedRegion(
     String name, int origin, int epoch, Preview preview, long orderedNanos, long fencedNanos) {
 
   /**
-   * What the preview said about one table.
+   * What the failover's preview said about one table. The preview <em>names</em> the writes that
+   * may be lost.
    *
    * @param lostAfter the region's writes after this time may be lost
    * @param count the writes that the heir lacked; empty unless the region could count all of them
@@ -42,6 +44,7 @@ public record FailedRegion(
         && write.invokedNanos() < fencedNanos;
   }
 
+  /** Returns whether the region wrote this version as the row's home before the failover. */
   private boolean isOwn(ObservedVersion version) {
     return version.origin() == origin && version.homeEpoch() < epoch;
   }

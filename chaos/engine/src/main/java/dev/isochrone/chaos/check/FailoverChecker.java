@@ -19,9 +19,13 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Accounts for the writes that a failover lost. {@link #check} compares the conflict records with
- * the preview and the history. {@link #survivors} treats the recorded writes as refused, so other
- * checkers find a lost write without a record, and a recorded one that is still there.
+ * Accounts for the writes that one failover lost. Before a failover, its preview <em>names</em> the
+ * writes that may be lost, by a time. After the region's return, each write that was really lost
+ * must have a conflict record.
+ *
+ * <p>{@link #check} compares these records with the preview and the history. {@link #survivors}
+ * returns a history for the other checkers, in which the recorded writes count as refused. So those
+ * checkers report a write that is lost without a record, and a recorded write that is still there.
  */
 public final class FailoverChecker {
   private static final Duration HEIR_MAX = Duration.ofSeconds(10);
@@ -105,7 +109,11 @@ public final class FailoverChecker {
     }
   }
 
-  /** A write whose answer was lost may have been repeated at the heir. */
+  /**
+   * Returns whether the record may be of this write: the value is the same, and the write has the
+   * record's version or an unknown outcome. A version of the heir also fits, because a write whose
+   * answer was lost may have been repeated at the heir.
+   */
   private boolean mayHaveCaused(Operation write, LateWrite record) {
     return !write.action().isRead()
         && value(write).equals(record.value())
@@ -116,7 +124,11 @@ public final class FailoverChecker {
                 .isPresent());
   }
 
-  /** Clients write while the region counts, so the history gives a range. */
+  /**
+   * Checks the preview's count of lost writes against a range, because clients write while the
+   * region counts. It is at least the lost writes that were acknowledged before the order, and at
+   * most all known versions within the preview's times.
+   */
   private void checkCount(long count, History history, Findings findings) {
     long least =
         history.operations().stream()
@@ -161,7 +173,8 @@ public final class FailoverChecker {
             .filter(fault -> fault.begins() && fault.fault().equals(KILL))
             .anyMatch(
                 kill -> kill.nanos() > region.orderedNanos() && kill.nanos() < first.getAsLong());
-    // Clients have no reason to leave a region that still serves them.
+    // The limit holds only if the region was fenced at once. Clients have no reason to leave a
+    // region that still serves them.
     boolean wasFenced = region.fencedNanos() <= region.orderedNanos();
     if (wait.compareTo(HEIR_MAX) > 0 && wasFenced && !wasDisturbed) {
       findings.add(
@@ -212,6 +225,7 @@ public final class FailoverChecker {
     return rewrites;
   }
 
+  /** Returns whether the operation is an acknowledged write that has a conflict record. */
   private boolean isLost(Operation write) {
     return write
         .writtenVersion()
@@ -229,6 +243,13 @@ public final class FailoverChecker {
             .anyMatch(record -> record.version().equals(version) && record.key().equals(key));
   }
 
+  /**
+   * Returns whether a read or a failed condition may have seen what the failover lost, so that the
+   * heir's history need not explain it.
+   *
+   * @param since when the first lost write began, or when the failover was ordered if that is
+   * earlier
+   */
   private boolean isDoubtful(Operation operation, long since) {
     List<ObservedVersion> shown;
     Answer answer = operation.answer().orElse(null);

@@ -13,17 +13,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An heir answers a late write by giving the row a new version with the same content. No client
- * wrote that version, so checkers must see its source instead.
+ * A version that an heir wrote by itself after a failover. When a late write of the failed region
+ * arrives, the heir gives its own row a new version with the same content, so that this row also
+ * wins in regions that have applied the late write. No client wrote that version, so checkers would
+ * report it. This class finds the version in a key's history, and replaces it by its source.
  *
  * @param source the version that the heir inherited; empty if it had none, and wrote a tombstone
  */
 record HeirRewrite(ObservedVersion version, Optional<VersionedValue> source) {
   /**
-   * Finds the heir's first version, if no write was acknowledged with it, and reads show it with
-   * the inherited content.
+   * Finds the rewrite of a key. It is the heir's first version, provided that no write was
+   * acknowledged with it, and that reads show it only with the inherited content.
    *
-   * @param operations on one key that has a late write
+   * @param operations the operations on one key that has a late write
    * @param isLate whether a version has a conflict record
    */
   static Optional<HeirRewrite> find(
@@ -64,7 +66,8 @@ record HeirRewrite(ObservedVersion version, Optional<VersionedValue> source) {
               new Action.WriteIf(source.flatMap(VersionedValue::version), write.value()));
     }
     if (is(found(operation))) {
-      // If no read shows the version, it may also be that of a write without an answer.
+      // The found version is dropped instead of replaced by the source. If no read shows that
+      // version, it may also be that of a write without an answer.
       return withAnswer(undone, new Answer.ConditionFailed(Optional.empty()));
     }
     if (operation.answer().orElse(null) instanceof Answer.ReadResult read

@@ -13,13 +13,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Checks that rows which move together have one home at a time. Each home epoch belongs to one
- * region, and no write of an older epoch begins after a write of a newer one was acknowledged. Only
- * a {@link FailedRegion} may break the second rule, until it is fenced.
+ * Checks that rows which move together have one home at a time. There are two rules. Each home
+ * epoch belongs to one region. No write of an older epoch begins after a write of a newer epoch was
+ * acknowledged. Only a {@link FailedRegion} may break the second rule, until it is fenced.
  *
- * <p>Figures: {@code handovers} between epochs that took writes; {@code pause_median_ms} and {@code
- * pause_max_ms} without an acknowledged write at those that were no failover; {@code
- * unfenced_writes}, which a failed region took after its heir.
+ * <p>Figures: {@code handovers} counts the changes between epochs that took writes. {@code
+ * pause_median_ms} and {@code pause_max_ms} are the times without an acknowledged write at the
+ * handovers that were no failover. {@code unfenced_writes} counts the writes that a failed region
+ * took after its heir's first write.
  */
 public final class HomeChecker {
   private static final Comparator<Operation> BY_END = Comparator.comparingLong(HomeChecker::end);
@@ -82,6 +83,7 @@ public final class HomeChecker {
   private void checkOrder() {
     long unfenced = 0;
     for (List<Operation> writes : writesByEpoch.values()) {
+      // The successor is the write that was acknowledged first among all newer epochs.
       Optional<Operation> successor =
           writesByEpoch.tailMap(version(writes.get(0)).homeEpoch(), false).values().stream()
               .map(newer -> newer.get(0))

@@ -88,8 +88,8 @@ final class KeyHistory {
   /**
    * Returns whether a read shows this version or a newer one.
    *
-   * <p>A read that returns nothing does so if the key may have been deleted since. If the read's
-   * version is unknown, the answer is yes.
+   * <p>A read that returned nothing counts as showing it if the key may have been deleted since
+   * that version. A read whose version is unknown also counts as showing it.
    */
   boolean hasReadAtLeast(Operation read, ObservedVersion floor) {
     if (values(read).isEmpty()) {

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The versions of one key: who wrote them, which of them a later writer had read, and whether they
- * are visible or recorded as lost.
+ * The versions of one multi-master key, for {@link LostWriteChecker}: which writes made them, which
+ * of them a later writer had read and replaced (they are <em>superseded</em>), and whether they are
+ * visible or recorded as lost.
  */
 final class KeyVersions {
   private final List<Operation> writes;

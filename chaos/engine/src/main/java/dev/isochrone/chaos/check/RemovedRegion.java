@@ -12,15 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A region that left the cluster during a run, as one table saw it.
+ * A region that left the cluster during a run, as one table saw it. The preview of the removal
+ * <em>names</em> the writes that may be lost: those of this region after {@code lostAfter}.
  *
- * @param lostAfter the preview said that the region's writes after this time may be lost; empty if
- *     it left as planned
+ * @param lostAfter empty if the region left as planned
  */
 public record RemovedRegion(String name, int origin, Optional<HybridTime> lostAfter) {
 
   /**
-   * Returns the history for other checkers: writes that the preview named have an unknown outcome.
+   * Returns the history for other checkers. In it, the writes that the preview named have an
+   * unknown outcome, so they may be present or not.
    */
   public History excuse(History history) {
     return new History(

@@ -6,10 +6,12 @@ import dev.isochrone.chaos.history.Operation;
 import java.util.Optional;
 
 /**
- * An order that takes a region's rows without waiting for the region: a failover, or a forget.
+ * An operator's command that gives a region's rows to other regions without waiting for the region:
+ * a failover, or a forget. Its preview <em>names</em> the writes that may be lost.
  *
+ * @param origin the origin of that region
  * @param lostAfter the preview said that the region's later writes may be lost; empty if it named
- *     no write of the table
+ * no write of the table
  * @param isFenced whether leases were in force, so that the region stops before its heir begins
  * @param isGone whether the region lost its disks or left, so that its late writes leave no record
  * @param returnedNanos when a failback had returned the rows; {@code Long.MAX_VALUE} if none did

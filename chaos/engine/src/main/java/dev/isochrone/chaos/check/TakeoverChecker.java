@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks rows with a home through any number of {@link Takeover}s, moves and failbacks. {@link
- * FailoverChecker} proves more, but only about a single failover.
+ * Checks rows with a home through any number of failovers and forgets ({@link Takeover}s), moves
+ * and failbacks. {@link FailoverChecker} proves more, but only about a single failover.
  *
- * <p>A version is <em>doubtful</em> if a preview named it or it has a conflict record: the heir may
- * or may not have it. All reads of the history must be strong, and its values must differ.
+ * <p>A version is <em>doubtful</em> if a takeover's preview named it as possibly lost, or if it has
+ * a conflict record: the heir may or may not have it. All reads of the history must be strong, and
+ * no two writes may have the same value.
  */
 public final class TakeoverChecker {
   private record RowVersion(String key, ObservedVersion version) {}
@@ -47,10 +48,10 @@ public final class TakeoverChecker {
   }
 
   /**
-   * Checks that every acknowledged write is the row, was superseded, or is missing for a reason. If
-   * its region has returned, a missing write needs a conflict record; else a preview must have
-   * named it. A record does not excuse the preview, unless several regions were taken over: the
-   * second heir may lack what the first one had.
+   * Checks that every acknowledged write is the final row, was superseded, or is missing for a
+   * reason. If its region has returned, a missing write needs a conflict record; else a preview
+   * must have named it. A write with a record must have been named by a preview too, unless several
+   * regions were taken over: the second heir may lack what the first one had.
    *
    * <p>Figures: the acknowledged writes that are {@code rows}, {@code superseded}, {@code
    * recorded}, or only {@code named}.
@@ -80,6 +81,7 @@ public final class TakeoverChecker {
       Map<String, Long> fates,
       Findings findings) {
     List<Operation> writes = new KeyHistory(operations).writes();
+    // These writes may have made the final row; they are deletions if the row is absent.
     List<Operation> last =
         writes.stream().filter(write -> !write.isRefused() && write.value().equals(row)).toList();
     if (last.isEmpty()) {
@@ -153,7 +155,12 @@ public final class TakeoverChecker {
             new History(history.provenance(), certain, history.faults()), Set.of(Level.STRONG));
   }
 
-  /** Checks the operations on one key that an old home may have answered; keeps the others. */
+  /**
+   * Sorts the operations on one key. Those that no takeover can have affected go to {@code
+   * certain}, for the {@link StrongReadChecker}. The others show a doubtful version, or an older
+   * one than a client had seen before, and are judged here. Such a read is then dropped, and such a
+   * write goes to {@code certain} with an unknown outcome.
+   */
   private void separate(List<Operation> operations, List<Operation> certain, Findings findings) {
     List<Floor> floors = new ArrayList<>();
     for (Operation operation : operations) {
@@ -177,6 +184,8 @@ public final class TakeoverChecker {
         certain.add(operation);
         continue;
       }
+      // A failed region without a lease may have answered with its outdated row. That is a
+      // violation only if the same client had already seen a version of a later home.
       if (takeovers.stream().anyMatch(takeover -> takeover.mayHaveServed(operation))
           && (isOfFailedRegion(version)
               || missed.stream().anyMatch(floor -> isOfLaterHome(floor, version)))) {
@@ -237,8 +246,9 @@ public final class TakeoverChecker {
   }
 
   /**
-   * An heir answers a late write by writing the row again, with its own epoch. Returns the history
-   * in which reads show the first version of such a value.
+   * Returns the history in which reads show a rewritten value with its first version. An heir
+   * answers a late write by writing its row again with its own epoch, and no client wrote that new
+   * version.
    */
   private static History withoutRewrites(History history) {
     Map<String, ObservedVersion> first = new HashMap<>();

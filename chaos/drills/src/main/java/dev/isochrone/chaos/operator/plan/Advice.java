@@ -9,13 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What {@code status} tells an operator to do about a problem.
+ * What {@code isochrone status} tells an operator to do about a problem, parsed from the text that
+ * it prints for people.
  *
  * @param startsServers whether the servers that are down shall start
- * @param commands without the word {@code isochrone}
+ * @param commands the command lines to run, without the word {@code isochrone}
  */
 public record Advice(boolean startsServers, List<String> commands) {
-  /** The commands that repair something. Others only show something, or give up data. */
+  /**
+   * Matches the commands that repair something. Other commands in the advice only show something,
+   * or give up data.
+   */
   private static final Pattern REPAIR =
       Pattern.compile(
           "isochrone ((?:node (?:replace|remove)|region (?:failback|forget|failover(?= \\S+, then:))"
@@ -31,8 +35,9 @@ public record Advice(boolean startsServers, List<String> commands) {
   }
 
   /**
-   * Reads the next step of a problem. Its first sentence always applies; a later one only if it is
-   * about something that is lost for good.
+   * Parses the next step that {@code status} names for a problem. Commands in its first sentence
+   * always apply. A command in a later sentence applies only if it names a node or region that is
+   * lost for good.
    *
    * @param where the problem's location, such as {@code eu-west/0}
    * @param lost the nodes and regions that can't come back
@@ -49,7 +54,10 @@ public record Advice(boolean startsServers, List<String> commands) {
       }
     }
     if (next.contains("lost-changes.md") && !isUpgradeFinal) {
-      // Afterwards rows return by themselves. The page also copies rows back, but an heir has them.
+      // The advice points to the manual's page about a region that has lost changes. Once the
+      // upgrade is final, such a region takes its rows back by itself; before, the operator must
+      // accept the loss. The page also says to copy the rows back, which is left out, because an
+      // heir has them.
       commands.add("replication accept-loss --from " + where.split("/", -1)[0]);
     }
     return new Advice(START.matcher(sentences[0]).find(), commands);

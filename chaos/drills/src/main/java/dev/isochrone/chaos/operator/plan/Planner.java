@@ -11,17 +11,21 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Plans rounds: one main story, and side stories that begin while it runs. Main stories are drawn
- * like cards, so each has its turn before any has a second one.
+ * Plans the rounds of the random operator. A round has one main {@link Story}, such as the loss of
+ * a region, and side stories that begin while it runs, such as a split or a killed server. Main
+ * stories are drawn like cards, so each has its turn before any has a second one.
  *
- * <p>A round depends only on its seed, its main story and the shape. So it can be repeated without
- * the rounds before it. Not thread-safe.
+ * <p>A round depends only on its seed, its main story and the cluster's {@link Shape}. So it can be
+ * repeated without the rounds before it. Not thread-safe.
  */
 public final class Planner {
   private static final int SIDE_STORIES = 4;
   private static final int SIDE_DELAY_SECONDS_MAX = 30;
 
-  /** With fewer, the others have no majority of the votes when one fails. */
+  /**
+   * With fewer regions, the failure of one leaves the others without a majority of the votes. So
+   * the next round then adds a region.
+   */
   private static final int REGIONS = 3;
 
   private final List<Story> mainStories;

@@ -17,7 +17,10 @@ public record Round(long seed, Map<Story, List<Step>> stories) {
     stories = Collections.unmodifiableMap(new EnumMap<>(stories));
   }
 
-  /** Returns the story around which the others were chosen. */
+  /**
+   * Returns the story around which the others were chosen. It is the first key, because the enum
+   * lists the side stories last.
+   */
   public Story main() {
     return stories.keySet().iterator().next();
   }

@@ -11,15 +11,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Collects the steps of a story, and makes its random choices. Not thread-safe. */
+/**
+ * Collects the steps of a {@link Story} while it is planned, and makes its random choices. No
+ * method touches the cluster: {@code run} and {@code await} only append a step. Not thread-safe.
+ */
 final class Script {
-  /** For a command that the story can do without. */
+  /** How long to repeat a refused command that the story can do without. */
   static final Duration BRIEFLY = Duration.ofSeconds(10);
 
-  /** Outlasts the faults of side stories, and a lease. */
+  /**
+   * How long to repeat a refused command that the story needs. It outlasts the faults of side
+   * stories, and a region lease.
+   */
   static final Duration PATIENTLY = Duration.ofSeconds(60);
 
-  /** A new node must report first, and one with an empty disk waits a minute before that. */
+  /**
+   * How long to repeat a command that needs a new node. The node must report to the controllers
+   * first, and with an empty disk it waits a minute before that.
+   */
   static final Duration FOR_NODES = Duration.ofMinutes(4);
 
   private final long seed;
@@ -98,7 +107,11 @@ final class Script {
     add(end, servers);
   }
 
-  /** Splits a partition. If all are small, a merge comes first: each one costs a Raft log. */
+  /**
+   * Splits a partition that has at least half of the slots. If there is none, merges a partition
+   * first and then splits the first one. This keeps the partitions few, because each costs a Raft
+   * log.
+   */
   void split(Duration patience, Region region) {
     List<Partition> large = region.partitions().stream().filter(Partition::isLarge).toList();
     if (large.isEmpty()) {
@@ -118,7 +131,10 @@ final class Script {
     run(patience, "partition merge %s %d", region, child);
   }
 
-  /** Starts a node that can take over from this one, unless its zone has a second one. */
+  /**
+   * Starts a second node in the zone of this node, which can take over its replicas, unless the
+   * zone already has one.
+   */
   void provideSpare(Region region, Node node) {
     if (region.nodes().stream().filter(other -> other.zone().equals(node.zone())).count() < 2) {
       add(Verb.DOUBLE, node.server());

@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What the operator does, or what happens to the cluster. To teach the operator an operation, add a
- * side story.
+ * A sequence of commands and faults that the random operator plays on a cluster. Each constant
+ * writes its steps into a {@link Script}. A round has one main story, and several side stories that
+ * overlap with it. To teach the operator an operation, add a side story.
  *
  * <p>Stories stay within what the product promises to survive, whichever of their commands are
  * refused. Only main stories destroy data, and a round has one of them. A story ends at its first
@@ -56,7 +57,8 @@ public enum Story {
       script.replace(node);
     }
 
-    // A node that has forgotten entries is harmless only while the other two run.
+    // A node with an older disk has forgotten log entries. That is harmless only while the other
+    // two nodes run, so no side story may disturb them.
     @Override
     Set<Story> excludes() {
       return Set.of(KILL, PAUSE, CUT, FAILOVER, DRAIN);
@@ -127,7 +129,8 @@ public enum Story {
       script.failBack(region);
     }
 
-    // The copies must know the present nodes, homes and leases, or the region serves by others.
+    // No side story may change nodes, homes or leases after the disks were copied. Otherwise the
+    // restored region would serve by outdated ones.
     @Override
     Set<Story> excludes() {
       return Set.of(FAILOVER, DRAIN, MOVE, LEASES);
@@ -157,7 +160,10 @@ public enum Story {
     }
   },
 
-  /** A cut-off region is forgotten during its lease. Then one of the last two votes is lost. */
+  /**
+   * A cut-off region is forgotten while its lease still runs. Then one of the two remaining voting
+   * controllers loses its disk.
+   */
   FORGET(Role.MAIN) {
     @Override
     void write(Script script) {
@@ -274,7 +280,7 @@ public enum Story {
     }
   },
 
-  /** Must do no harm where nothing was lost. */
+  /** Runs {@code accept-loss}, which must do no harm where nothing was lost. */
   ACCEPT_LOSS(Role.SIDE) {
     @Override
     void write(Script script) {
@@ -343,7 +349,10 @@ public enum Story {
     return this == OLDER_REGION || this == HEIR_LOST || this == FORGET || this == REMOVE;
   }
 
-  /** Returns whether all regions stay, and keep their writes. Else transactions may be torn. */
+  /**
+   * Returns whether all regions stay in the cluster and keep their writes. If not, transactions may
+   * be torn.
+   */
   public boolean keepsWrites() {
     return !endsRegion()
         && this != FAILOVER_DURING_MOVE
@@ -351,7 +360,10 @@ public enum Story {
         && this != FAILOVER;
   }
 
-  /** Returns whether transactions are lost only whole, because any failover is to the standbys. */
+  /**
+   * Returns whether no transaction can be torn: either no write is lost, or the failover goes to
+   * the region's standby, which loses only whole transactions.
+   */
   public boolean keepsTransactionsWhole() {
     return keepsWrites() || this == RETURN_WITHOUT_CONTROLLER;
   }

@@ -6,16 +6,20 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The invocations and responses of all calls that are not placed yet, in time order. A linked list
- * can remove a call and put it back in constant time (Lowe's <i>lift</i> and <i>unlift</i>). An
- * invocation comes before a response of the same instant, because such calls overlap.
+ * The invocations and responses of all calls that are not placed yet, in time order. A call is
+ * <em>placed</em> when the {@link Search} has appended it to the sequential order that it is
+ * trying.
+ *
+ * <p>The events form a circular linked list in arrays, which can remove a call and put it back in
+ * constant time (Lowe's <i>lift</i> and <i>unlift</i>). An invocation comes before a response of
+ * the same instant, because such calls overlap.
  */
 final class CallTimeline {
   private static final int HEAD = 0;
 
   /**
-   * The call at each position of the list, starting at 1: its number for the invocation, {@code
-   * ~number} for the response.
+   * The event at each position of the list, starting at 1: the call's index for its invocation, and
+   * {@code ~index}, which is negative, for its response.
    */
   private final int[] events;
 
@@ -127,7 +131,7 @@ final class CallTimeline {
     isPlaced[call] = true;
   }
 
-  /** Removes the calls that were placed last, until only this many are placed. */
+  /** Takes back the calls that were placed last, until only this many are placed. */
   void unplaceDownTo(int count) {
     while (placedCount > count) {
       int call = placedCalls[--placedCount];

@@ -3,11 +3,12 @@ package dev.isochrone.chaos.check.linear;
 import java.util.Arrays;
 
 /**
- * A state of the search: which calls are placed, and the model state they lead to.
+ * A state of the search: which calls are placed in the sequential order so far, and the model state
+ * they lead to.
  *
- * <p>The first remaining response and the unplaced calls that were invoked before it identify the
- * placed calls: all others that were invoked before that response, and none that were invoked
- * later.
+ * <p>The placed calls are not stored, because the first remaining response and the unplaced calls
+ * that were invoked before it identify them. Every other call that was invoked before that response
+ * is placed, and no call that was invoked later is.
  */
 final class Configuration<S> {
   private final int firstResponse;

@@ -48,6 +48,10 @@ final class ForcedCalls<S> {
     return byState.getOrDefault(state, NONE);
   }
 
+  /**
+   * Returns the state in which the call is possible, if exactly one change can explain the call;
+   * otherwise null.
+   */
   private static <S, C> @Nullable S onlyState(
       Model<S, C> model, Call<C> call, List<Call<C>> changes) {
     S only = null;

@@ -3,10 +3,11 @@ package dev.isochrone.chaos.check.linear;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential behaviour of one key.
+ * The sequential behaviour of one key. A <em>step</em> is an operation together with its answer,
+ * and a <em>change</em> is a step that can alter the state.
  *
  * @param <S> the state, compared by equality
- * @param <C> an operation with its answer
+ * @param <C> a step
  */
 interface Model<S, C> {
   S initial();
@@ -18,8 +19,9 @@ interface Model<S, C> {
   boolean isReadOnly(C step);
 
   /**
-   * Returns whether the other step, if it follows soon after, may prove that the change took
-   * effect. A change that explains no other step may as well not have happened.
+   * Returns whether the change <em>explains</em> the other step: if that step follows soon after,
+   * it may prove that the change took effect. For example, a write of 5 explains a read that
+   * returned 5. A change that explains no other step may as well not have happened.
    *
    * <p>The search places a change with unknown outcome only if it explains a step that may directly
    * follow.

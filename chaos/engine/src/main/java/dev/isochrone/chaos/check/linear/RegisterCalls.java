@@ -26,7 +26,10 @@ import java.util.TreeSet;
  * no client observed it.
  */
 final class RegisterCalls {
-  /** A value that no client can write. */
+  /**
+   * The value number of a read that returned siblings. No write has it, so no order explains such a
+   * read.
+   */
   private static final int SIBLINGS = -1;
 
   private final Set<Level> levels;

@@ -9,7 +9,9 @@ import java.util.Set;
 
 /**
  * Searches for a sequential order of the calls that the model explains and that respects real time:
- * a call that began after another one had ended comes later.
+ * a call that began after another one had ended comes later. The search builds the order depth
+ * first. It <em>places</em> a call by appending it to the order, and takes calls back at a dead
+ * end.
  *
  * <p>The algorithm is that of J. Wing and C. Gong, <i>Testing and verifying concurrent objects</i>
  * (1993): try each call that began before the first unplaced response. G. Lowe, <i>Testing for
@@ -106,7 +108,11 @@ final class Search<S, C> {
     return enterState(after);
   }
 
-  /** The next change may itself be the call that is only possible in this state. */
+  /**
+   * Returns whether an answered call that is only possible in this state is still unplaced, so that
+   * the candidate must not leave the state. The candidate does not count, because it may itself be
+   * such a call.
+   */
   private boolean isForcedCallMissing(S state, int candidate) {
     for (int number : forcedCalls.of(state)) {
       int call = number < indexOfNumber.length ? indexOfNumber[number] : ABSENT;

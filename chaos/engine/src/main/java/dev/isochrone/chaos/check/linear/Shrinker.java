@@ -126,8 +126,9 @@ final class Shrinker<S, C> {
   }
 
   /**
-   * Returns false if the other call certainly comes later than a remaining change, and has another
-   * explanation.
+   * Returns whether the other call may have observed the change. It has not if it ended before the
+   * change began. Nor has it if a remaining change certainly came between the two, and the call has
+   * another explanation.
    */
   private boolean mayExplain(Call<C> change, Call<C> other, List<Call<C>> remainingChanges) {
     return change.fromNanos() <= other.toNanos()

@@ -27,7 +27,10 @@ final class DependencyGraph {
     }
   }
 
-  /** A copy that has only these transactions, and also the order of real time between them. */
+  /**
+   * Returns a copy that has only these transactions, with an added edge wherever one was
+   * acknowledged before another began.
+   */
   DependencyGraph inRealTime(List<ListTransaction> transactions) {
     DependencyGraph copy = new DependencyGraph();
     Set<Long> ids = new HashSet<>(transactions.stream().map(ListTransaction::id).toList());
@@ -38,7 +41,8 @@ final class DependencyGraph {
             transactions.stream()
                 .sorted(Comparator.comparingLong(ListTransaction::acknowledgedNanos))
                 .toList());
-    // Edges from the latest acknowledged transactions imply those from the earlier ones.
+    // `latest` has the acknowledged transactions that precede no other acknowledged one. Edges from
+    // these imply those from the earlier transactions, which keeps the graph small.
     List<ListTransaction> latest = new ArrayList<>();
     for (ListTransaction next :
         transactions.stream()
@@ -74,6 +78,7 @@ final class DependencyGraph {
     if (next.isEmpty()) {
       return List.of();
     }
+    // Every remaining transaction has a remaining successor, so following them reaches a cycle.
     long onCycle = next.keySet().iterator().next();
     for (Set<Long> visited = new HashSet<>(); visited.add(onCycle); ) {
       onCycle = Objects.requireNonNull(next.get(onCycle));
@@ -81,7 +86,10 @@ final class DependencyGraph {
     return shortestCycle(onCycle);
   }
 
-  /** Searches backwards, breadth first. */
+  /**
+   * Returns the shortest cycle through a transaction that is on one. Searches backwards along the
+   * edges, breadth first.
+   */
   private List<Edge> shortestCycle(long start) {
     Map<Long, Edge> towardsStart = new HashMap<>();
     Deque<Long> queue = new ArrayDeque<>(List.of(start));

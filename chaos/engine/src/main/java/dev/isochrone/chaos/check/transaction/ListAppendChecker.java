@@ -126,7 +126,11 @@ public final class ListAppendChecker {
     }
   }
 
-  /** Checks the elements that other transactions have appended. */
+  /**
+   * Checks the part of a read that other transactions have appended. It must be a prefix of the
+   * final list. The reader then comes after the writer of the last element that it saw, and before
+   * the writer of the first element that it missed.
+   */
   private void checkRead(ListTransaction reader, String key, List<Long> seen) {
     checkElements(key, seen, reader);
     List<Long> all = finalList(key);
