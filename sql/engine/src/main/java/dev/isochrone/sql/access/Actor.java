@@ -29,16 +29,37 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What one role may do, by privileges of SQL or by grants of the cluster. Not thread-safe. */
+/**
+ * Decides what one role may do. Not thread-safe. Rights come from two sources:
+ *
+ * <ul>
+ * <li><b>Privileges</b> are those of SQL's {@code GRANT}. They are stored with their objects, and
+ * only the engine checks them. {@code holds} asks for a privilege.
+ * <li><b>Grants</b> are those of {@code isochrone grant}. They allow actions, such as {@code read},
+ * in all interfaces, and the store checks them for the <b>caller</b>, the connection's
+ * authenticated user. {@code isGranted} asks for a grant on an object, and {@code may} for one on
+ * the whole cluster.
+ * </ul>
+ *
+ * <p>{@code permits} accepts either source, and the {@code require} methods throw if both are
+ * lacking. If a role may use a table but the caller's grants would not show that, the engine
+ * <b>vouches</b> for the table: it tells the store to accept this connection's reads and writes of
+ * it.
+ *
+ * <p>An object that was created with only a grant has a <b>nominal owner</b>. That role is listed
+ * as the owner, but has none of an owner's rights.
+ */
 public final class Actor {
   private final Roles roles;
   private final StoreAccess access;
   private final String name;
   private final boolean isSuperuser;
+  /** This role, and all roles whose rights it inherits. */
   private final Set<String> inherited;
+  /** The grants of those roles, in the same order. For the caller, its own come first. */
   private final List<Rights> rights;
 
-  /** The OIDs of the tables whose foreign keys have been vouched for. */
+  /** The OIDs of the written tables for whose parents and children this has vouched already. */
   private final Set<Integer> written = new HashSet<>();
 
   public Actor(Roles roles, String name) {
@@ -58,14 +79,14 @@ public final class Actor {
     return isSuperuser;
   }
 
-  /** Whether the store checks the grants of this very role. */
+  /** Whether this role is the caller, whose grants the store checks. */
   public boolean isCaller() {
     return name.equals(roles.login()) && access.caller().isPresent();
   }
 
   /**
-   * Whether it is a caller that {@code CREATE ROLE} has not made, for which grants work as outside
-   * SQL.
+   * Whether this role is the caller, and was not made by {@code CREATE ROLE}. The grants of such a
+   * role work as they do outside SQL.
    */
   public boolean isPlainCaller() {
     return isCaller() && !roles.definition(name).isDeclared();
@@ -76,9 +97,9 @@ public final class Actor {
   }
 
   /**
-   * Whether it has an action on the cluster. Being a superuser is not enough while access control
-   * is on, because those of earlier releases had none. A new one is a member of {@link
-   * ClusterRoles#ADMIN}.
+   * Whether this role may perform an action on the cluster. Being a superuser is not enough while
+   * access control is on, because superusers of earlier releases had no such actions. A new
+   * superuser is a member of {@link ClusterRoles#ADMIN}.
    */
   public boolean may(Action action) {
     return (isSuperuser && access.caller().isEmpty())
@@ -91,6 +112,7 @@ public final class Actor {
     return role.equals(Acl.PUBLIC) || inherited.contains(role);
   }
 
+  /** Whether this role has the rights of an object's owner. A nominal owner does not. */
   public boolean owns(Guarded object) {
     return isSuperuser
         || (object.protection().has(Flag.OWNED) && inherited.contains(object.owner()));
@@ -137,7 +159,10 @@ public final class Actor {
             .anyMatch(each -> permits(object, each) || holdsOnAnyColumn(object, each));
   }
 
-  /** The role in whose name it may grant a privilege. The options in {@code further} count, too. */
+  /**
+   * The role in whose name this one may grant a privilege; empty if it may not. Grant options in
+   * {@code further} count besides those of the object.
+   */
   public Optional<String> grantorOf(Guarded object, Acl further, Privilege privilege) {
     return owns(object) || passesOnGrant(object, privilege)
         ? Optional.of(object.owner())
@@ -149,7 +174,9 @@ public final class Actor {
   }
 
   /**
-   * A nominal owner may pass on what its own grants permit without conditions on homes or callers.
+   * Whether this role, as a table's or sequence's nominal owner, may give others a privilege. Its
+   * own grants must allow both that use and changes of the schema, without conditions on homes or
+   * callers. Views, and tables with row security, are excluded.
    */
   private boolean passesOnGrant(Guarded object, Privilege privilege) {
     return inherited.contains(object.owner())
@@ -201,8 +228,13 @@ public final class Actor {
     };
   }
 
-  /** Grants for some homes count only for the caller, because the store checks those row by row. */
+  /**
+   * Whether grants allow an action on an object. Grants for only some homes count just for the
+   * caller, because the store checks those row by row.
+   */
   public boolean isGranted(SqlObject object, Action action) {
+    // A materialized view over a table with row security has copies of hidden rows, so no grant
+    // reaches it.
     boolean copiesHiddenRows =
         object.protection().has(Flag.ROW_SECURITY)
             && roles.schema().dependencies().queryOf(object).isPresent();
@@ -222,8 +254,8 @@ public final class Actor {
   }
 
   /**
-   * Refuses a role that has none of these privileges on a relation. Otherwise it makes the store
-   * accept their use.
+   * Refuses a role that has none of these privileges on a relation, nor a grant to the same effect.
+   * Otherwise it vouches for the relation, unless the access rests on the caller's own grant.
    */
   public void require(SqlObject relation, Privilege... anyOf) {
     if (isSuperuser && access.caller().isEmpty()) {
@@ -246,7 +278,8 @@ public final class Actor {
   }
 
   /**
-   * The same for a privilege that it may also have on each of these columns, and on at least one.
+   * Like {@code require}, but privileges on single columns suffice, too. The role then needs the
+   * privilege on each of these columns, and on at least one column if the list is empty.
    */
   public void requireOnColumns(SqlObject table, Privilege privilege, Collection<Integer> columns) {
     if (table.protection().columns().isEmpty()) {
@@ -263,7 +296,11 @@ public final class Actor {
     }
   }
 
-  /** As in PostgreSQL, foreign keys check and cascade without privileges on the other tables. */
+  /**
+   * Makes the store accept this connection's use of an object. For a written table, that includes
+   * all its descendants by foreign keys, and their parents: as in PostgreSQL, foreign keys check
+   * and cascade without privileges on the other tables.
+   */
   public void vouchFor(SqlObject object, boolean isWritten) {
     access.vouchFor(object.spec());
     if (access
@@ -288,8 +325,8 @@ public final class Actor {
   }
 
   /**
-   * Refuses the name of an object in a schema that the role may not use. Grants of the cluster need
-   * no USAGE.
+   * Refuses the name of an object in a schema on which the role lacks {@code USAGE}. A role whose
+   * grants let it see the object needs no {@code USAGE}.
    */
   public void requireUsage(Schema schema, SqlObject object) {
     if (!isSuperuser
@@ -299,7 +336,7 @@ public final class Actor {
     }
   }
 
-  /** Whether the policies of a table apply to it. */
+  /** Whether the row security policies of a table apply to this role. */
   public boolean isRestricted(Table table) {
     Protection protection = table.object().protection();
     return protection.has(Flag.ROW_SECURITY)
@@ -314,7 +351,10 @@ public final class Actor {
         || (!isRestricted(table) && permits(Guarded.of(table.object()), Privilege.SELECT));
   }
 
-  /** For work on rows to which no policy can be applied. */
+  /**
+   * Requires a privilege, and that no row security applies. It is for work on rows to which no
+   * policy can be applied.
+   */
   public void requireAllRows(Table table, Privilege privilege) {
     require(table.object(), privilege);
     if (isRestricted(table)) {

@@ -30,13 +30,33 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The roles under which a session acts. Not thread-safe. */
+/**
+ * Tracks the roles under which a session acts, and gives the {@code Actor} that checks their
+ * rights. Not thread-safe. As in PostgreSQL, each of these roles can override the one before it:
+ *
+ * <ol>
+ * <li>The <b>login</b> is the connection's authenticated user, or without access control the name
+ * that the client has claimed.
+ * <li>The <b>session user</b> is set by {@code SET SESSION AUTHORIZATION}.
+ * <li>The <b>outer user</b> is set by {@code SET ROLE}.
+ * <li>The <b>definer</b> is the owner of a running {@code SECURITY DEFINER} function, or another
+ * role that {@code runAs} imposes.
+ * </ol>
+ *
+ * <p>It also records the checks that planning makes, so that a session which reuses a plan can
+ * repeat them.
+ */
 public final class Authority {
   public static final String ROLE = "role";
   public static final String SESSION_USER = "session_authorization";
   public static final String NO_ROLE = "none";
 
-  /** What the checks and policies of a plan depend on, besides the schema. */
+  /**
+   * What the checks and policies of a plan depend on, besides the schema.
+   *
+   * @param grants the version of the cluster's access policy
+   * @param filtersRows the setting {@code row_security}
+   */
   public record State(
       long grants,
       String sessionUser,
@@ -51,7 +71,10 @@ public final class Authority {
    */
   private record UserChange(Predicate<Schema> isWanted, Runnable apply) {}
 
-  /** What planning has done to a session. A session that takes the plan over must repeat it. */
+  /**
+   * The privileges that planning has required, and the tables whose policies it has applied. A
+   * session that reuses the plan must repeat both.
+   */
   public record Checks(List<Permit> permits, Set<Integer> restrictedTables) {
     private Checks() {
       this(new ArrayList<>(), new HashSet<>());
@@ -79,7 +102,11 @@ public final class Authority {
   private final Set<List<String>> permittedSwitches = new HashSet<>();
   private final Map<Long, String> names = new HashMap<>();
 
-  /** The name that the client has {@code claimed} counts only without access control. */
+  /**
+   * Creates the authority of a session.
+   *
+   * @param claimed the user name that the client has sent, which counts only without access control
+   */
   public Authority(
       Store store, Supplier<Schema> schema, String claimed, UnaryOperator<String> settings) {
     this.store = store;
@@ -119,6 +146,7 @@ public final class Authority {
     return proven(settings.apply(SESSION_USER));
   }
 
+  /** Replaces the name that the client has claimed with the authenticated login. */
   private String proven(String user) {
     return user.equals(claimed) ? login() : user;
   }
@@ -128,13 +156,15 @@ public final class Authority {
     return definer.orElseGet(this::outerUser);
   }
 
-  /** The same outside all functions. */
+  /**
+   * The current user outside all functions: the role of {@code SET ROLE}, or else the session user.
+   */
   public String outerUser() {
     String role = settings.apply(ROLE);
     return role.equals(NO_ROLE) ? sessionUser() : role;
   }
 
-  /** Whether a node works by itself, although callers need rights. */
+  /** Whether this is a node's own work, which has no login, in a cluster with access control. */
   public boolean isNode() {
     return store.access().policy().isEnabled() && login().isEmpty();
   }
@@ -150,7 +180,7 @@ public final class Authority {
     return roles().require(nameIn(role));
   }
 
-  /** The same for a list that may have {@code PUBLIC}. */
+  /** Like {@code resolve}, for a list that may have {@code PUBLIC}. */
   public List<String> resolveGrantees(List<RoleSpec> grantees) {
     return grantees.stream()
         .map(role -> role.name().equals(Acl.PUBLIC) ? Acl.PUBLIC : resolve(role))
@@ -193,21 +223,27 @@ public final class Authority {
     return actors.computeIfAbsent(role, name -> new Actor(all, name));
   }
 
-  /** Fails if the session has lost the right to the role that it has set. */
+  /**
+   * The actor of the current user. Fails if the session has lost the right to the role that it has
+   * set.
+   */
   public Actor current() {
     checkSwitch(sessionUser(), settings.apply(ROLE));
     return actor(user());
   }
 
   /**
-   * Whether the current role has an action on the cluster. No change of role adds to those of the
-   * login.
+   * Whether the current role may perform an action on the cluster. The login must have that action
+   * as well, so no change of role adds any.
    */
   public boolean may(Action action) {
     return current().may(action) && store.access().permits(action);
   }
 
-  /** Whether the current role has the rights of another, which the login has not merely assumed. */
+  /**
+   * Whether the current role has the rights of another role, and the login is itself a member of
+   * that role or an administrator. A role that the login has merely assumed is not enough.
+   */
   public boolean actsAs(String role) {
     return current().countsAs(role)
         && (roles().memberships(login()).contains(role) || store.access().permits(Action.ADMIN));
@@ -228,6 +264,7 @@ public final class Authority {
     return actor(role.equals(NO_ROLE) ? user : role).isSuperuser();
   }
 
+  /** Throws unless the login may become this session user, and that user may set this role. */
   private void checkSwitch(String user, String role) {
     Roles all = roles();
     if (permittedSwitches.contains(List.of(user, role))) {
@@ -268,7 +305,8 @@ public final class Authority {
   }
 
   /**
-   * The same without writes of functions, whose deferred triggers would fire under the outer role.
+   * Like {@code runAs}, but forbids functions to write if the role is another one. Their writes
+   * could defer triggers, which would then fire under the outer role.
    */
   public void runConfined(String role, Runnable work) {
     boolean before = isConfined;
@@ -295,7 +333,10 @@ public final class Authority {
     }
   }
 
-  /** Runs the body of a function. Planning can call one, so it turns the checks on again. */
+  /**
+   * Runs the body of a function under the role that it must have. It turns the checks on again,
+   * because planning inside {@code unchecked} can call a function.
+   */
   public void call(UserFunction function, Runnable body) {
     boolean before = isChecking;
     isChecking = true;
@@ -316,7 +357,10 @@ public final class Authority {
     return isChecking;
   }
 
-  /** Whether the catalog lists an object. As in PostgreSQL, the roles of SQL see all. */
+  /**
+   * Whether the catalog lists an object. As in PostgreSQL, a role from {@code CREATE ROLE} sees all
+   * objects. Other users see those on which they have some right.
+   */
   public boolean canSee(TableSpec table) {
     if (store.canSee(table) || roles().definition(user()).isDeclared()) {
       return true;
@@ -353,7 +397,10 @@ public final class Authority {
     }
   }
 
-  /** Repeats the checks of a plan for the present schema, and so vouches for its tables. */
+  /**
+   * Repeats the recorded checks of a plan against the present schema. That also tells the store to
+   * accept the use of its tables.
+   */
   public void repeat(Checks checks) {
     for (Permit permit : checks.permits()) {
       actor(permit.role()).requireOnColumns(permit.relation(), permit.privilege(), List.of());
@@ -365,7 +412,10 @@ public final class Authority {
     return !restrictedTables.isEmpty();
   }
 
-  /** The texts of those policies and of their functions, which may name settings. */
+  /**
+   * The texts of the policies that the session's plans have applied, and of the functions that
+   * their tables use. They may name settings, which a forwarded statement must then take along.
+   */
   public String policyTexts() {
     Schema now = schema.get();
     List<String> texts = new ArrayList<>();
@@ -390,7 +440,10 @@ public final class Authority {
     userChanges.add(new UserChange(isWanted, change));
   }
 
-  /** The users of the cluster are not transactional, so they change after the commit. */
+  /**
+   * Ends a transaction, and applies its changes of users if it has committed. The users of the
+   * cluster are not transactional, so they change only after the commit.
+   */
   public void endTransaction(boolean isCommitted) {
     readsPast = false;
     try {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class ClusterRoles {
   public static final String ADMIN = "pg_cluster_admin";
 
-  /** These two count only in SQL. */
+  /** This role and {@code SIGNAL} give no action of the cluster, and count only in SQL. */
   public static final String READ_STATS = "pg_read_all_stats";
 
   public static final String SIGNAL = "pg_signal_backend";
@@ -62,7 +62,10 @@ public final class ClusterRoles {
     return OIDS.containsKey(role);
   }
 
-  /** The grants that the roles of a schema have as members, also through other roles. */
+  /**
+   * The grants that the roles of a schema get as members of predefined roles, directly or through
+   * other roles.
+   */
   public static List<Grant> grantsIn(Schema schema) {
     Traverser<String> memberships =
         Traverser.forGraph(role -> Roles.definitionIn(schema, role).memberships().keySet());
@@ -74,6 +77,7 @@ public final class ClusterRoles {
   }
 
   private static Stream<Grant> grantsOf(Iterable<String> roles, Principal holder) {
+    // "anyone" only completes the grant's syntax, and is then replaced with the real holder.
     return Streams.stream(roles)
         .filter(GRANTS::containsKey)
         .map(role -> Grant.parse(GRANTS.get(role) + " to anyone"))

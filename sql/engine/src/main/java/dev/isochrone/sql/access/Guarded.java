@@ -20,10 +20,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something that has an owner and privileges.
+ * Something that has an owner and privileges: a table, view, sequence, function, type, schema or
+ * database.
  *
- * @param holder stores them. The default database and implicit schemas get one with their first
- *     change
+ * <p>An owner is <b>nominal</b> if the protection lacks the flag {@code OWNED}, as for an object
+ * that was created with only a grant of the cluster. A nominal owner is listed in the catalog, but
+ * has none of an owner's rights.
+ *
+ * @param holder the object whose definition stores the owner and privileges. The default database
+ * and implicit schemas get one with their first change
  * @param stored the name that the holder has or will have
  */
 public record Guarded(
@@ -136,7 +141,10 @@ public record Guarded(
                 : Acl.initial(kind, owner()).without(owner()));
   }
 
-  /** As the catalog shows it, where a nominal owner looks like any other. */
+  /**
+   * The privileges as the catalog shows them. There a nominal owner has all privileges, like any
+   * other owner.
+   */
   public Optional<Acl> shownAcl() {
     return protection.acl().map(acl -> protection.has(Flag.OWNED) ? acl : withOwner(acl));
   }

@@ -33,7 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The roles at one moment: those of SQL, the callers of the cluster, and the built-in ones.
+ * The roles at one moment. There are three kinds: those that {@code CREATE ROLE} has
+ * <b>declared</b>, the <b>callers</b> of the cluster (its users, certificates and tokens), and the
+ * built-in ones. A caller is a role without being declared.
  *
  * @param login the name under which the session has connected
  */
@@ -51,7 +53,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
           .putAll(ClusterRoles.OIDS)
           .buildOrThrow();
 
-  /** A role need not be stored, so its OID is a hash. Only the catalog uses it. */
+  /**
+   * The OID of a role, which only the catalog uses. A role need not be stored anywhere, so its OID
+   * is a hash of its name.
+   */
   public static long oidOf(String role) {
     return role.equals(Acl.PUBLIC)
         ? 0
@@ -63,7 +68,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     return BUILT_IN.containsKey(role);
   }
 
-  /** Also the names that only definitions have, such as an owner whose user was dropped. */
+  /**
+   * The names of all roles, including names that only definitions mention, such as an owner whose
+   * user was dropped.
+   */
   public SortedSet<String> names() {
     return Streams.concat(
             BUILT_IN.keySet().stream(),
@@ -90,7 +98,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
         || hasLegacy(schema, role);
   }
 
-  /** Whether a new caller of this name would get rights or members. A nominal owner has none. */
+  /**
+   * Whether a new caller of this name would inherit rights or members from the schema. Being only
+   * an object's nominal owner, who has no rights, does not count.
+   */
   public static boolean hasLegacy(Schema schema, String role) {
     return schema.role(role).isPresent()
         || schema.roles().stream()
@@ -104,7 +115,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
                         .anyMatch(item -> item.grantee().equals(role)));
   }
 
-  /** Certificates and tokens need no entry anywhere. */
+  /**
+   * Whether a role exists. The name of a certificate or token always does, because those need no
+   * entry anywhere.
+   */
   public boolean exists(String role) {
     return isTaken(role)
         || !schema.objectsNaming(role).isEmpty()
@@ -130,7 +144,11 @@ public record Roles(Schema schema, StoreAccess access, String login) {
         .orElse(RoleDefinition.IMPLIED);
   }
 
-  /** Without access control every caller is one, unless {@code CREATE ROLE} has made its name. */
+  /**
+   * Whether a role is a superuser. It is with the attribute {@code SUPERUSER}. With access control,
+   * it also is if its grants make it an administrator. Without access control, every user is one,
+   * unless {@code CREATE ROLE} has declared its name.
+   */
   public boolean isSuperuser(String role) {
     RoleDefinition definition = definition(role);
     return definition.has(RoleAttribute.SUPERUSER)
@@ -162,7 +180,7 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     return ImmutableSet.copyOf(Traverser.forGraph(this::parents).breadthFirst(role));
   }
 
-  /** Those of its memberships whose privileges it has without {@code SET ROLE}. */
+  /** A role, and those of its memberships whose privileges it has without {@code SET ROLE}. */
   public Set<String> inherited(String role) {
     return ImmutableSet.copyOf(
         Traverser.<String>forGraph(
@@ -180,6 +198,7 @@ public record Roles(Schema schema, StoreAccess access, String login) {
             .anyMatch(each -> definition(each).memberships().getOrDefault(role, false));
   }
 
+  /** The roles of which a role is a direct member. */
   private List<String> parents(String role) {
     List<String> parents = new ArrayList<>(definition(role).memberships().keySet());
     Protection database = Guarded.of(schema, schema.database()).protection();
@@ -191,7 +210,8 @@ public record Roles(Schema schema, StoreAccess access, String login) {
           .caller()
           .ifPresent(caller -> caller.groups().forEach(group -> parents.add(group.toString())));
     }
-    // The conditions of a grant would not limit a membership.
+    // A grant of a cluster role counts as a membership only if it has no conditions, because a
+    // membership would not be limited by them.
     access.policy().grants().stream()
         .filter(grant ->
             access.policy().roles().contains(grant.role())

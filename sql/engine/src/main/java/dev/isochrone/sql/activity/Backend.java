@@ -22,7 +22,10 @@ public record Backend(
     Instant start,
     SessionActivity.Now now,
     LockState locks) {
-  /** The type of a holder whose node was left out. The time in its id may be no real time. */
+  /**
+   * The type of a lock holder whose node was not asked or has not answered. The time in its id may
+   * be no real time.
+   */
   public static final String UNKNOWN = "unknown";
 
   /** A transaction without a known session. Every node gives it the same pid. */

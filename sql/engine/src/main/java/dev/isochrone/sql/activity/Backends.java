@@ -10,7 +10,7 @@ public interface Backends {
   /**
    * What the nodes have answered.
    *
-   * @param failures one text for each node that has not
+   * @param failures one text for each node that has not answered
    */
   record Listing(List<Backend> backends, List<String> failures) {}
 
@@ -27,7 +27,7 @@ public interface Backends {
   /** The sessions of this node, and all other backends that hold or await locks. */
   Listing list(boolean asksOtherRegions);
 
-  /** The sessions with a pid. Rarely, two nodes have one each. */
+  /** The sessions with a pid. In rare cases two nodes have a session with the same pid. */
   Listing find(int pid);
 
   /** The sessions in the database with this OID, at the nodes that answer. */
@@ -37,7 +37,7 @@ public interface Backends {
   Observed statementsIn(int database, boolean asksOtherRegions);
 
   /**
-   * * Signals a session if the caller may. Returns false if the session has ended.
+   * Signals a session if the caller may. Returns false if the session has ended.
    *
    * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs {@code operate}
    */

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How a statement finds and writes rows, wherever these live. It names tables by their OIDs, and
- * columns by their numbers.
+ * How a statement finds and writes rows, regardless of where these live. The advice on localities
+ * works from footprints. They name tables by their OIDs and columns by their numbers, and contain
+ * no values.
  */
 public record Footprint(List<Read> reads, List<Write> writes) {
   public static final Footprint NONE = new Footprint(List.of(), List.of());
@@ -17,7 +18,9 @@ public record Footprint(List<Read> reads, List<Write> writes) {
   /**
    * One mention of a table.
    *
-   * @param groups by column. Columns with the same group must be equal, also those of two reads
+   * @param groups a group number for each compared column. The statement requires columns with the
+   * same group to be equal, also across reads. So in {@code a.id = 7 AND b.x = a.y}, {@code a.id}
+   * has the group {@code GIVEN}, and {@code b.x} and {@code a.y} share another
    * @param isByUniqueValue whether the statement gives all values of a unique index
    */
   public record Read(int table, Map<Integer, Integer> groups, boolean isByUniqueValue) {}

@@ -27,7 +27,10 @@ public final class Listeners {
 
   private final Set<Inbox> inboxes = new HashSet<>();
 
-  /** The size of all notifications that any inbox has taken. */
+  /**
+   * The total size of the notifications that were put into any inbox so far. An inbox lags by the
+   * difference to the position of its oldest notification.
+   */
   private long position;
 
   private record Queued(Notification notification, long position) {}
@@ -39,7 +42,10 @@ public final class Listeners {
         .min(Comparator.naturalOrder());
   }
 
-  /** Passes notifications to the sessions that have begun to listen before this time. */
+  /**
+   * Passes notifications to the sessions that began to listen before these committed. It ends the
+   * sessions that have fallen too far behind.
+   */
   public synchronized void deliver(List<Notification> notifications, HlcTimestamp committed) {
     for (Notification notification : notifications) {
       Queued queued = new Queued(notification, position);

@@ -50,7 +50,8 @@ public record LockState(
   }
 
   /**
-   * The time in the id under which a connection owns table and advisory locks. It is in the 1970s.
+   * Makes up the time for the id under which a connection owns table and advisory locks. It is in
+   * the 1970s, which tells such ids from those of transactions.
    */
   public static HlcTimestamp timeOfConnection(long random) {
     return new HlcTimestamp(random & CONNECTION_TIME_MAX);

@@ -40,7 +40,10 @@ public final class NodeActivity {
     }
   }
 
-  /** Totals, and the number of the last run among all of the node. */
+  /**
+   * The totals of a statement. {@code lastRun} is the node's count of calls at the statement's last
+   * run.
+   */
   private record Counted(Totals totals, long lastRun) {
     Counted plus(Counted next) {
       return new Counted(totals.plus(next.totals), next.lastRun);
@@ -76,8 +79,12 @@ public final class NodeActivity {
     }
   }
 
-  /** Frees a twentieth, so that few statements pay for the sort. */
+  /**
+   * Forgets the twentieth of the statements that has not run for the longest time. Freeing many at
+   * once makes the sort rare.
+   */
   private synchronized void forgetOldest() {
+    // The negated key sorts the most recent statements first.
     statements.entrySet().stream()
         .sorted(Comparator.comparingLong(each -> -each.getValue().lastRun()))
         .skip(STATEMENTS_MAX - STATEMENTS_MAX / 20)

@@ -15,10 +15,13 @@ import java.util.function.Supplier;
 
 /** The footprints of a node's recent queries and writes, for advice on localities. Thread-safe. */
 public final class ObservedStatements {
-  /** A footprint costs as much as an EXPLAIN, so it stands for this many calls. */
+  /**
+   * Computing a footprint costs as much as an EXPLAIN, so it is done only once in this many calls,
+   * or after a change of the schema.
+   */
   private static final int CALLS_PER_FOOTPRINT = 1_000;
 
-  /** These two keep a node's list within one message. */
+  /** This limit and {@code SHAPE_CHARACTERS_MAX} keep a node's list within one message. */
   private static final int LISTED_MAX = 1_000;
 
   private static final int SHAPE_CHARACTERS_MAX = 500;
@@ -63,7 +66,10 @@ public final class ObservedStatements {
       return calls.get();
     }
 
-    /** Those since a change of the schema last changed the reasons. */
+    /**
+     * The round trips between regions, counted since a change of the schema last changed the {@code
+     * reasons}.
+     */
     public long roundTrips() {
       return roundTrips.get();
     }

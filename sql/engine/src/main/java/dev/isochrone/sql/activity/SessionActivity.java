@@ -130,7 +130,8 @@ public final class SessionActivity {
   }
 
   /**
-   * The backends as the running statement sees them. It asks the nodes once, so its joins agree.
+   * The backends as the running statement sees them. It asks the nodes only once for each
+   * statement, so that joins of views such as {@code pg_locks} agree.
    */
   public WaitGraph backends(Supplier<List<Backend>> ask) {
     if (seen == null) {
@@ -166,7 +167,10 @@ public final class SessionActivity {
     }
   }
 
-  /** Notes a call of the running statement. Few calls are asked for their footprint. */
+  /**
+   * Notes a call of the running statement. Only few calls evaluate {@code sample}, which computes
+   * the footprint.
+   */
   public void observe(
       List<String> searchPath, long schemaVersion, Supplier<ObservedStatements.Sample> sample) {
     running =

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Who waits for whom among some backends. A holder that is not among them has ended. */
+/** Who waits for whom among some backends. A lock holder that is not among them counts as ended. */
 public final class WaitGraph {
   private final List<Backend> backends;
   private final SetMultimap<Integer, Integer> blockers = LinkedHashMultimap.create();

@@ -1,4 +1,7 @@
-/** What the sessions of a node do, and what their statements have cost. It holds no constants. */
+/**
+ * What the sessions of a node do, and what their statements have cost. It keeps statements only as
+ * shapes, without the values of their literals.
+ */
 @NullMarked
 package dev.isochrone.sql.activity;
 

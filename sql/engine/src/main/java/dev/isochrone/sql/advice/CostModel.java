@@ -25,10 +25,13 @@ import java.util.Set;
  * repeats the planner's rules for homes and arbiters in short form, because planning each statement
  * under each layout would take thousands of plans.
  *
- * <p>A <b>tree</b> is a {@code by-row} table with all tables that follow it. Footprints have no
- * values, so they can't tell whether a row is in its user's region. The model assumes that it is,
- * unless its tree is <b>shared</b>: for each two of its inserts, more than one check of a foreign
- * key enters or leaves the tree. Checks in a catalog don't count. So products are shared, because
+ * <p>A <b>tree</b> is a {@code by-row} table, its root, with all tables that follow it by {@code
+ * home_of}. Footprints have no values, so they can't tell whether a row is in its user's region.
+ * The model assumes that it is, unless its tree is <b>shared</b> by the users of all regions.
+ *
+ * <p>Foreign keys are the evidence for that. A tree is shared if writes check foreign keys into or
+ * out of it more often than once for every two inserts into it. Checks of a <b>catalog</b>, a
+ * rarely written table such as countries, don't count. For example, products are shared, because
  * the lines of orders refer to them.
  */
 public final class CostModel {
@@ -48,8 +51,8 @@ public final class CostModel {
     CHILDREN(2 * TRIP),
 
     /**
-     * The row is expected nearby, but may be another user's. So a table that is read over 120 times
-     * for each write is better global.
+     * The row is expected nearby, but may be another user's. This cost is 1/120 of a global write,
+     * so a table that is read over 120 times for each write is better global.
      */
     DOUBT(TRIP / 20);
 
@@ -74,6 +77,8 @@ public final class CostModel {
   public CostModel(Workload workload, Map<Integer, Choice> layout) {
     this.workload = workload;
     this.layout = layout;
+    // For each root: twice the checks that cross the border of its tree, minus the tree's inserts.
+    // A positive result means that the tree is shared.
     Map<Integer, Long> excess = new HashMap<>();
     workload
         .checks()
@@ -107,7 +112,10 @@ public final class CostModel {
     return !sharedRoots.isEmpty() && sharedRoots.contains(rootOf(table));
   }
 
-  /** A parent that is inserted with each new tenant, such as an address, counts as in its tree. */
+  /**
+   * Whether a foreign key leads from one tree to another. A parent that is inserted with each new
+   * tenant, such as its address, counts as part of the tenant's tree.
+   */
   private boolean leavesTree(ForeignKey key) {
     return rootOf(key.child()) != rootOf(key.parent())
         && (choice(key.child()).kind() != Kind.BY_ROW
@@ -115,7 +123,10 @@ public final class CostModel {
             || 2 * workload.inserts(key.parent()) < workload.checks().getOrDefault(key, 0L));
   }
 
-  /** Whether a table has no homes by row, and far fewer inserts than its children. */
+  /**
+   * Whether a table has no homes by row, and gets far fewer inserts than there are checks of a
+   * foreign key to it.
+   */
   private boolean isCatalog(int table, long checks) {
     return !choice(table).hasHomesByRow()
         && workload.inserts(table) <= Math.max(Workload.SEED_WRITES_MAX, checks / 4);
@@ -132,7 +143,7 @@ public final class CostModel {
     return total;
   }
 
-  /** Empty if the calls are local. */
+  /** Why these calls need other regions. Empty if they are local. */
   public List<Need> needs(Calls calls) {
     return needsAndDoubts(calls).stream()
         .filter(need -> need.cause() != Cause.DOUBT)
@@ -165,7 +176,10 @@ public final class CostModel {
     return needs;
   }
 
-  /** The groups whose values the statement gives, or takes from rows of one home. */
+  /**
+   * The groups of equal columns whose values are known: the statement gives them, or takes them
+   * from rows whose home it finds.
+   */
   private Set<Integer> knownGroups(List<Read> reads) {
     if (reads.size() < 2) {
       return Set.of(Footprint.GIVEN);
@@ -182,6 +196,9 @@ public final class CostModel {
     return known;
   }
 
+  /**
+   * Whether a read can go to one home: it knows a unique value, or the column that tells the home.
+   */
   private boolean findsHome(Read read, Set<Integer> known) {
     if (read.isByUniqueValue() || isKnown(read, choice(read.table()).column(), known)) {
       return true;
@@ -209,7 +226,7 @@ public final class CostModel {
             .noneMatch(unique -> hasNearArbiter(read.table(), unique));
   }
 
-  /** Adds a row of a table with homes by row. */
+  /** Adds the cost of using one row of a table with homes by row. */
   private void addRow(int table, List<Need> needs) {
     if (isShared(table)) {
       needs.add(new Need(Cause.SHARED_ROWS, table, ""));
@@ -218,6 +235,10 @@ public final class CostModel {
     }
   }
 
+  /**
+   * Whether a table follows its parent by a cascading foreign key. Its rows then belong to their
+   * parents, and add no doubt of their own.
+   */
   private boolean isOwned(int table) {
     return workload.table(table).keys().stream()
         .anyMatch(key -> key.cascades() && key.isFollowedBy(choice(table)));
@@ -237,6 +258,7 @@ public final class CostModel {
       return;
     }
     for (Unique unique : workload.table(table).uniques()) {
+      // Column 0 stands for an expression, which every insert is taken to set.
       if ((!Collections.disjoint(unique.columns(), write.columns())
               || (write.verb() == Verb.INSERT && unique.columns().contains(0)))
           && claimsFarAway(table, unique)) {
@@ -276,13 +298,21 @@ public final class CostModel {
     }
   }
 
+  /**
+   * Whether a new unique value must be reserved in another region, even after the changes that the
+   * advice may propose.
+   */
   private boolean claimsFarAway(int table, Unique unique) {
     return choice(table).hasHomesByRow()
         && !hasNearArbiter(table, unique)
         && !(unique.mayChange() && unique.hasRemedy(choice(table)));
   }
 
-  /** The arbiter of an id is the region that has made it, also where a child repeats the id. */
+  /**
+   * Whether the arbiter of a unique value is the writer's own region. It is for an id that the
+   * database makes, for an index with the column that tells the home, and for a child that repeats
+   * the id of its parent.
+   */
   private boolean hasNearArbiter(int table, Unique unique) {
     int column = choice(table).column();
     return unique.start() == Start.OWN_ID

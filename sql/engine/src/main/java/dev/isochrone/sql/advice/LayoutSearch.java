@@ -19,11 +19,13 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Searches the cheapest layout, by iterated local search from the guess.
+ * Searches the cheapest <b>layout</b>, which is a {@code Choice} for each table. It uses iterated
+ * local search, and starts from the guess that the schema suggests.
  *
- * <p>A descent changes one table at a time while that pays. It can't build or dissolve a tree,
- * because half a tree costs more than none. So the search also jumps: it forces a choice on one
- * table, alone or with the tables around it, descends from there, and keeps a better result.
+ * <p>A <b>descent</b> changes one table at a time while that lowers the cost. It can't build or
+ * dissolve a tree of tables that follow each other, because half a tree costs more than none. So
+ * the search also <b>jumps</b>: it forces a choice on one table, alone or with the tables around
+ * it, descends from there, and keeps the result if it is better.
  *
  * <p>The result depends only on the workload. It need not be the optimum.
  */
@@ -31,7 +33,10 @@ public final class LayoutSearch {
   /** The search ends after it has judged so many statements and tables: some seconds. */
   private static final long STEPS_MAX = 4_000_000;
 
-  /** More than any {@link Kind} costs, so that a catalog is global as a whole. */
+  /**
+   * The penalty for a global table whose unwritten parent is not global. It exceeds the penalty of
+   * any {@link Kind}, so that tables of reference data become global together.
+   */
   private static final long LOOSE_PARENT = 6;
 
   /** Of choices with equal round trips, the guess is best, and then an earlier one of these. */
@@ -43,7 +48,10 @@ public final class LayoutSearch {
   private final Workload workload;
   private final Runnable checkCancelled;
 
-  /** A new foreign key must save a round trip in each 200 calls. */
+  /**
+   * The penalty for a choice that needs a new foreign key. It must save a round trip in each 200
+   * calls.
+   */
   private final long newKeyCost;
 
   /** The tables whose best choices depend on each other directly. */
@@ -119,7 +127,7 @@ public final class LayoutSearch {
   }
 
   /**
-   * Lets all descendants follow a table, and makes the other tables global to which they refer. If
+   * Makes all descendants follow a table, and makes the other tables to which they refer global. If
    * the table has no homes by row, its descendants get its choice instead.
    */
   private void takeOthers(Map<Integer, Choice> layout, int top) {
@@ -174,9 +182,9 @@ public final class LayoutSearch {
   }
 
   /**
-   * Changes a table, and keeps the layout valid: a new parent gets homes by row, and the children
-   * of a table without them get their own. Returns false, and changes nothing, if that is
-   * impossible.
+   * Changes a table's choice, and keeps the layout valid. A parent that it now follows gets homes
+   * by row. If the table loses its homes by row, the children that followed it become {@code
+   * by-row}. Returns false, and changes nothing, if the choice is impossible.
    */
   @CanIgnoreReturnValue
   private boolean set(Map<Integer, Choice> layout, int table, Choice choice) {
@@ -209,7 +217,10 @@ public final class LayoutSearch {
     return new Layout(layout, cost(layout));
   }
 
-  /** The round trips, and a few thousandths of one that decide where statements don't. */
+  /**
+   * The cost of a layout: its round trips, plus small penalties that decide between layouts with
+   * equal round trips, plus the penalty for new foreign keys.
+   */
   long cost(Map<Integer, Choice> layout) {
     long cost = new CostModel(workload, layout).total();
     for (TableFacts table : workload.tables()) {

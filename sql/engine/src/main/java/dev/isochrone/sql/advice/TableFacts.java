@@ -3,10 +3,11 @@ package dev.isochrone.sql.advice;
 import java.util.List;
 
 /**
- * What the advice knows of a table. Columns are numbers.
+ * What the advice knows of a table. Columns are given by their numbers.
  *
- * @param guess what its schema suggests
- * @param options all that it may get, with the guess. A table that has a locality has one option
+ * @param guess the choice that its schema suggests
+ * @param options all choices that it may get, including the guess. A table that has a locality has
+ * only that option
  */
 public record TableFacts(
     int oid, Choice guess, List<Choice> options, List<ForeignKey> keys, List<Unique> uniques) {
@@ -22,11 +23,15 @@ public record TableFacts(
    * A unique index.
    *
    * @param columns 0 stands for an expression
-   * @param mayChange whether to assume a change that keeps its new values in the region, if there
-   *     is one
+   * @param mayChange whether the advice may assume a change of the index that keeps its new values
+   * in the region, if there is one; see {@code hasRemedy}
    */
   public record Unique(String name, List<Integer> columns, Start start, boolean mayChange) {
-    /** Whether a default, or else the column of {@code home_of}, would give it a near arbiter. */
+    /**
+     * Whether a change would let the writer's own region decide that a value is free. A single id
+     * column could get a default that the database makes. An index of several columns could include
+     * the {@code home_of} column.
+     */
     public boolean hasRemedy(Choice choice) {
       return columns.size() == 1 ? start == Start.GIVEN_ID : choice.follows();
     }

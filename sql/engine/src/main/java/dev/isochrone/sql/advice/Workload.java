@@ -14,7 +14,10 @@ import java.util.Objects;
 
 /** Tables, and the statements that use them. Immutable. */
 public final class Workload {
-  /** So few writes may only have filled a table, if they are also under 1 % of all calls. */
+  /**
+   * A table with at most this many writes, and at most 1 % of all calls, counts as only having been
+   * filled, or seeded.
+   */
   public static final int SEED_WRITES_MAX = 10;
 
   /**
@@ -40,7 +43,7 @@ public final class Workload {
   /**
    * Counts the uses of each table.
    *
-   * @param tenants the OID of the table that the user has named; 0 for none
+   * @param tenants the OID of the table that the user has named as that of the tenants; 0 for none
    */
   public Workload(List<TableFacts> tables, List<Calls> statements, int tenants) {
     this.tables = Maps.uniqueIndex(tables, TableFacts::oid);
@@ -71,7 +74,10 @@ public final class Workload {
     }
   }
 
-  /** The same without the statements that seem to have filled a catalog. */
+  /**
+   * This workload without the statements that only write seeded tables; see {@code
+   * SEED_WRITES_MAX}.
+   */
   Workload withoutSeeds() {
     long limit = Math.min(SEED_WRITES_MAX, calls() / 100);
     return new Workload(

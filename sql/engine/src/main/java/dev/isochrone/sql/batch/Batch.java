@@ -18,14 +18,18 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some scanned rows, numbered from 0. Filters narrow their <b>selection</b>. A column is decoded at
- * its first use, and only for the rows that are selected then. Not thread-safe.
+ * A batch of scanned rows, numbered from 0, over which a plan's fragment computes column by column.
+ * The <b>selection</b> lists the rows that have passed all filters so far. A column is decoded into
+ * a {@code Vector} at its first use, and only for the rows that are selected then. Not thread-safe.
  */
 public final class Batch {
   /** The rows and their vectors should stay in the processor's cache. */
   public static final int ROWS_MAX = 256;
 
-  /** If a step computes more, it takes the rows one by one. */
+  /**
+   * If one step computes more bytes for a batch, {@code hold} fails, and the batch runs again row
+   * by row.
+   */
   private static final int COMPUTED_BYTES_MAX = 1 << 20;
 
   private final StoredColumns stored;
@@ -52,7 +56,10 @@ public final class Batch {
     return batch;
   }
 
-  /** The same rows and vectors, with a selection of its own: that between two positions. */
+  /**
+   * A batch with the same rows and vectors, which selects only the rows between two positions of
+   * this selection.
+   */
   public Batch part(int from, int to) {
     Batch part = new Batch(stored, Arrays.copyOfRange(selection, from, to));
     part.vectors.putAll(vectors);
@@ -119,7 +126,8 @@ public final class Batch {
   }
 
   /**
-   * Counts a value that a step has computed. One row has the limit of {@link Execution#evaluate}.
+   * Counts the memory of a value that a step has computed, and throws above the limit. A batch of
+   * one row has the larger limit of {@link Execution#evaluate}.
    */
   public void hold(@Nullable Object value) {
     if (count > 1 || value instanceof String || value instanceof Bytes) {

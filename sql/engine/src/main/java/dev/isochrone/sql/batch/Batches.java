@@ -17,19 +17,25 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cursor of a fragment's scan. An operator that gives at most one row for each of its input's
- * adds a <b>step</b> to it, which runs for a whole batch. Other operators take single rows.
+ * The cursor over a scan at a partition, which processes rows in batches. It serves one <b>page</b>
+ * of a fragment: the rows that one request of the gateway covers.
  *
- * <p>A step may fail for a row that the page would never reach. So a batch that fails runs again,
- * one row at a time, and steps must have no effects outside their batch. Not thread-safe.
+ * <p>An operator that gives at most one row for each input row, such as a filter or projection,
+ * adds a <b>step</b> to this cursor. A step runs for a whole {@code Batch}. Other operators take
+ * single rows with {@code next}.
+ *
+ * <p>A step may fail for a row that the page would never have reached. So a batch that fails runs
+ * again, one row at a time, and steps must have no effects outside their batch. Not thread-safe.
  */
 public final class Batches implements Node.Cursor {
   /** The rows of a page. */
   public interface Source {
-    /** Passes all rows so far, and returns the next ones; none at the end of the page. */
+    /**
+     * Marks all rows so far as consumed, and returns the next ones; none at the end of the page.
+     */
     List<RowBytes> next();
 
-    /** Passes the rows before this one of the last batch, which becomes the current row. */
+    /** Makes a row of the last batch the current row, and marks the rows before it as consumed. */
     void moveTo(int row);
 
     /** Whether the page should end with the current row. */
@@ -45,11 +51,11 @@ public final class Batches implements Node.Cursor {
   private final List<Consumer<Batch>> steps = new ArrayList<>();
   private boolean hasEnded;
 
-  // The batch that runs again, and how many of its rows have done so.
+  // The failed batch that runs again row by row, and how many of its rows have done so.
   private @Nullable Batch failed;
   private int repeated;
 
-  // The batch from which it returns single rows, and how many it has returned.
+  // The batch from which next() returns single rows, and how many it has returned.
   private @Nullable Batch current;
   private int returned;
   private List<ValueSlot> slots = List.of();
@@ -88,6 +94,7 @@ public final class Batches implements Node.Cursor {
     if (hasEnded) {
       return false;
     } else if (current == null) {
+      // The first call adds a last step, so that errors in decoding also make a batch run again.
       then(this::decodeAll);
     } else if (source.isFull()) {
       hasEnded = true;
@@ -126,7 +133,8 @@ public final class Batches implements Node.Cursor {
   }
 
   /**
-   * Ends the page after this row of the last batch if it is full. The caller then drops the rest.
+   * Ends the page after this row of the last batch, if the page is full. Returns whether it has;
+   * the caller then drops the batch's remaining rows.
    */
   public boolean endsAfter(int row) {
     source.moveTo(row);

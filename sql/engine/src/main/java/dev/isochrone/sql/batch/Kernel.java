@@ -7,15 +7,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes a scalar for the selected rows of a batch. It gives the values and errors of {@link
- * Scalar#evaluate}, to which it leaves all but the plain cases of small values.
+ * Computes a scalar expression for the selected rows of a batch. It gives the same values and
+ * errors as {@link Scalar#evaluate}. It has fast loops only for plain cases of values that fit a
+ * {@code long}, and leaves all else to that method.
  */
 @FunctionalInterface
 public interface Kernel {
   /** The caller must not change the result. */
   Vector evaluate(Batch batch);
 
-  /** Subqueries need the scanned row, and may take long for rows that a page never reaches. */
+  /**
+   * Whether kernels can compute these scalars. They can't compute subqueries, which need the
+   * scanned row, and may take long for rows that a page never reaches.
+   */
   static boolean canRun(List<? extends Scalar> scalars) {
     return scalars.stream().noneMatch(Scalars::hasSubquery);
   }

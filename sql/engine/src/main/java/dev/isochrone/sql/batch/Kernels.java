@@ -10,7 +10,10 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the kernels of one run of a fragment, all of whose routines are built in. */
+/**
+ * Compiles scalars into kernels, for one run of a fragment. A fragment calls only built-in
+ * routines, so an operator can be recognized by its name.
+ */
 record Kernels(Execution run) {
   /** Each level holds a vector, so deeper parts of a scalar go row by row. */
   private static final int DEPTH_MAX = 16;
@@ -41,6 +44,7 @@ record Kernels(Execution run) {
     return byRow(scalar);
   }
 
+  /** A kernel that evaluates a scalar in the ordinary way, for one row after the other. */
   private Kernel byRow(Scalar scalar) {
     List<ValueSlot> slots = List.copyOf(Scalars.slots(scalar));
     List<Kernel> columns = Kernel.of(slots, run);
@@ -60,6 +64,10 @@ record Kernels(Execution run) {
     };
   }
 
+  /**
+   * Applies an operator to two vectors. A row whose values or result are not small goes to the
+   * operator's ordinary routine.
+   */
   private Vector apply(
       Scalar.Call call, SmallOperator operator, Vector left, Vector right, Batch batch) {
     Vector results = batch.newVector(call.type());
@@ -81,7 +89,9 @@ record Kernels(Execution run) {
     return results;
   }
 
-  /** Whether it makes a wider number of a number, or a timestamp of a date. */
+  /**
+   * Whether a conversion turns a number into a wider type of number, or a date into a timestamp.
+   */
   private static boolean isWidening(Scalar.Conversion conversion) {
     Type to = conversion.type();
     return to.modifier() < 0

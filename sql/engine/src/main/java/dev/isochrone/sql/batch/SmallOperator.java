@@ -6,7 +6,11 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The operators that work on the small values of {@link Vector}s. They never fail, but give up. */
+/**
+ * The operators that work on the small values of {@link Vector}s, which are a {@code long} and a
+ * decimal scale. They never throw: on an overflow they give up, and the caller uses the ordinary
+ * operator.
+ */
 enum SmallOperator {
   PLUS,
   MINUS,
@@ -40,7 +44,10 @@ enum SmallOperator {
     return isNumber && ARITHMETIC.containsKey(name) ? ARITHMETIC.get(name) : COMPARISONS.get(name);
   }
 
-  /** Sets the result of a row, unless that needs more than so many bits. */
+  /**
+   * Computes and sets the result of a row. Returns false, and sets nothing, if the result needs
+   * more than {@code bits} bits or too large a scale.
+   */
   boolean tryApply(Vector left, Vector right, int row, Vector results, int bits) {
     long a = left.number(row);
     long b = right.number(row);
@@ -55,6 +62,7 @@ enum SmallOperator {
       b = multiply(b, POWERS_OF_TEN[scale - other]);
     }
     long result = apply(a, b);
+    // A result fits if shifting the unused high bits out and back in leaves it unchanged.
     int unused = Long.SIZE - bits;
     if (a == OVERFLOW
         || b == OVERFLOW
@@ -83,11 +91,13 @@ enum SmallOperator {
 
   private static long add(long a, long b) {
     long sum = a + b;
+    // The sum has overflowed if its sign differs from that of both operands.
     return ((a ^ sum) & (b ^ sum)) < 0 ? OVERFLOW : sum;
   }
 
   private static long multiply(long a, long b) {
     long product = a * b;
+    // The product fits if its high 64 bits only repeat its sign.
     return Math.multiplyHigh(a, b) == product >> (Long.SIZE - 1) ? product : OVERFLOW;
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the columns of a batch. It reads small values directly from the bytes of the stored
- * documents, so it must follow their encoding.
+ * Decodes the columns of a batch. It reads values that fit a {@code long} directly from the bytes
+ * of the stored documents, so it must follow their encoding.
  */
 final class StoredColumns {
   private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
@@ -59,6 +59,11 @@ final class StoredColumns {
     }
   }
 
+  /**
+   * Sets a row's value if it is small. A stored value has a tag byte, its length, and its content.
+   * The content of a decimal is a scale of 4 bytes, followed by the signed, big-endian unscaled
+   * value.
+   */
   private static void readIfSmall(byte[] array, int offset, Vector values, int row) {
     int tag = array[offset];
     int length = array[offset + 1];

@@ -41,7 +41,7 @@ public final class Vector {
   private final Kind kind;
   private final long[] numbers;
 
-  /** The scale plus one for a small value, and otherwise 0. */
+  /** For each row, the scale plus one if its value is small, and otherwise 0. */
   private final byte[] marks;
 
   private @Nullable Object @Nullable [] objects;
@@ -87,7 +87,7 @@ public final class Vector {
     return isSmall(row) ? numbers[row] != 0 : Boolean.TRUE.equals(get(row));
   }
 
-  /** The value as a slot holds it. */
+  /** The value as the object that expressions use. */
   public @Nullable Object get(int row) {
     if (!isSmall(row)) {
       return objects == null ? null : objects[row];
@@ -117,6 +117,10 @@ public final class Vector {
     marks[row] = (byte) (scale + 1);
   }
 
+  /**
+   * Sets a row's value, in the small form if it has one. A date or timestamp is small only if its
+   * number converts back to the same value.
+   */
   public void set(int row, @Nullable Object value) {
     if (value == null) {
       return;

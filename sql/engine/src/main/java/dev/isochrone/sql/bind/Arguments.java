@@ -57,12 +57,13 @@ record Arguments(List<Expr> written) {
     return !Iterables.any(written, Expr.Argument.class::isInstance);
   }
 
+  /** Whether the call passes an array with the keyword {@code VARIADIC}. */
   private boolean hasArray() {
     return Iterables.any(
         written, each -> each instanceof Expr.Argument marked && marked.isVariadic());
   }
 
-  /** Whether the last arguments are the elements of this parameter. */
+  /** Whether this is a variadic parameter whose elements are given as separate arguments. */
   boolean spreads(FunctionDefinition.Parameter parameter) {
     return parameter.mode() == ParameterMode.VARIADIC && !hasArray();
   }
@@ -96,7 +97,10 @@ record Arguments(List<Expr> written) {
     return Optional.of(positions);
   }
 
-  /** The arguments of a built-in function, by position. */
+  /**
+   * Puts the arguments of a built-in function into the order of its parameters. A gap gets the
+   * default: 0 in {@code make_interval}, and {@code '{}'} for the {@code vars} of a JSON path.
+   */
   List<Expr> forBuiltIn(String function) {
     if (isPlain() || hasArray()) {
       return written;

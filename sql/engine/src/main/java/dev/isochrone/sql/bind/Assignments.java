@@ -14,7 +14,10 @@ import java.util.Set;
 public final class Assignments {
   private Assignments() {}
 
-  /** Converts as for a column, or else through text. The expression has one input. */
+  /**
+   * An expression that converts its one input with an assignment cast. If there is no such cast, it
+   * prints the value as text, and parses that.
+   */
   public static RowExpression conversion(Resolver resolver, Type from, Type to) {
     Binding binding = new Binding(resolver, List.of(), Set.of());
     ValueSlot input = binding.slot(from, "value");

@@ -19,9 +19,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** What the binders of one statement share. */
+/**
+ * The state that all binders of one statement share. <b>Binding</b> turns parsed SQL into a plan:
+ * it resolves names, types and functions. Each column and computed value gets a numbered
+ * <b>slot</b>, its place in the one array of values with which the plan runs.
+ *
+ * <p>This class numbers the slots, records which tables and columns the statement uses, and limits
+ * the statement's size.
+ */
 public final class Binding {
-  /** Views, stars and {@code BETWEEN} can multiply the parts of a statement. */
+  /**
+   * The limit of expressions and slots in a statement. Views, stars and {@code BETWEEN} can
+   * multiply them, so the length of the text is no bound.
+   */
   private static final int PARTS_MAX = 2_000_000;
 
   private final Resolver resolver;
@@ -45,8 +55,8 @@ public final class Binding {
   }
 
   /**
-   * Binds a statement. It binds again if it turns out that a lookup could take values out of their
-   * residency domain.
+   * Binds a statement. If it turns out that a lookup could take values out of their residency
+   * domain, it binds again, and tells the planner which tables must not be sent such values.
    */
   public static <T> T bind(
       Library library, Context context, List<Type> parameterTypes, Function<Binding, T> binder) {
@@ -96,6 +106,10 @@ public final class Binding {
     return usedColumns;
   }
 
+  /**
+   * Notes that the statement names a column, and checks the privilege on it. Columns in the text of
+   * a view are not recorded.
+   */
   @CanIgnoreReturnValue
   NamedValue use(NamedValue column, Scope scope) {
     countParts(column.value());

@@ -36,7 +36,10 @@ record CallBinder(ExprBinder exprs) {
 
   private static final Pattern REGRESSION = Pattern.compile("corr|covar_.*|regr_.*");
 
-  /** Only queries of monitoring can name these, because they never reach the call. */
+  /**
+   * Functions of PostgreSQL's WAL. Monitoring queries may name them, because they never reach the
+   * call. The bodies of functions may not.
+   */
   private static final Set<String> OF_WAL =
       Set.of("pg_current_wal_lsn", "pg_lsn", "pg_wal_lsn_diff");
 
@@ -65,7 +68,8 @@ record CallBinder(ExprBinder exprs) {
           .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
 
   /**
-   * In a view, a default or a check, these would destroy rows with the rights of an unaware caller.
+   * Functions that no view, default, check or function may call. There they would destroy rows with
+   * the rights of an unaware caller.
    */
   private static final Set<String> NEVER_STORED =
       Set.of("erase", "erase_subject", "create_subject");
@@ -118,6 +122,10 @@ record CallBinder(ExprBinder exprs) {
     return exprs.binding().routines().isGenerator(name) ? generated(scalar, name) : scalar;
   }
 
+  /**
+   * Registers a call of a set-returning function, and returns the slot from which expressions read
+   * its results.
+   */
   private Scalar generated(Scalar call, String name) {
     require(Kind.GENERATOR);
     return exprs
@@ -197,8 +205,9 @@ record CallBinder(ExprBinder exprs) {
   }
 
   /**
-   * The result has the type in which PostgreSQL compares the first value. It compares mixed
-   * integers, floats and times as they are.
+   * Binds {@code NULLIF} as a {@code CASE}. The result has the type in which PostgreSQL compares
+   * the first value. PostgreSQL compares mixed integers, floats and times without a cast, so there
+   * the first value keeps its own type.
    */
   private Scalar nullIf(Scalar first, Scalar second) {
     Scalar.Call equality = exprs.coercions().operator("=", List.of(first, second));
@@ -213,7 +222,8 @@ record CallBinder(ExprBinder exprs) {
                 family.contains(first.type().withoutModifier())
                     && family.contains(compared.type().withoutModifier()));
     Scalar result = isKept ? first : compared;
-    // A cast gives the null its modifier, so that the printed text binds to an equal scalar.
+    // The null gets its type modifier by a cast, so that the printed text of this expression binds
+    // to an equal scalar.
     Scalar none =
         exprs
             .coercions()
@@ -251,7 +261,10 @@ record CallBinder(ExprBinder exprs) {
         .computeIfAbsent(bound, any -> exprs.binding().slot(resolved.type(), call.name().name()));
   }
 
-  /** An aggregate of only the columns of an outer query belongs to that query. */
+  /**
+   * The binder of the query that computes an aggregate. As in PostgreSQL, an aggregate that uses
+   * only the columns of an outer query belongs to that query.
+   */
   private ExprBinder ownerOf(AggregateCall call) {
     Set<ValueSlot> slots = Scalars.slots(call.scalars());
     if (slots.isEmpty() || !Collections.disjoint(slots, exprs.scope().ownSlots())) {
@@ -267,7 +280,11 @@ record CallBinder(ExprBinder exprs) {
             () -> SqlException.notSupported("this aggregate of only the columns of outer queries"));
   }
 
-  /** Each row evaluates the fraction, and evaluates the key twice. */
+  /**
+   * Restricts an aggregate with {@code WITHIN GROUP}, such as {@code percentile_cont}. Here its
+   * fraction is evaluated for each row, and its key twice, so neither may be volatile, and the
+   * fraction must not depend on the row.
+   */
   private void checkOrderedSet(Scalar.Call call) {
     if (call.isVolatile()) {
       throw SqlException.notSupported("volatile functions with WITHIN GROUP");

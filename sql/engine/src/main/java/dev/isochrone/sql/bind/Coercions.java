@@ -58,7 +58,10 @@ public final class Coercions {
     return List.copyOf(parameterTypes);
   }
 
-  /** Empty if there is no cast for this use. */
+  /**
+   * Converts a value to a type, including the checks of domains. Empty if there is no cast for this
+   * use.
+   */
   private Optional<Scalar> find(Scalar value, Type type, Casts.Use use) {
     if (value.type().isRow() && type.equals(Types.RECORD)) {
       return Optional.of(value);
@@ -75,7 +78,10 @@ public final class Coercions {
         : plain.map(found -> checked(found, type, use == Casts.Use.EXPLICIT));
   }
 
-  /** Gives a value of the base type the type with domains, if it passes their checks. */
+  /**
+   * Converts a value of a type's base type to the type itself, with a step that checks the type's
+   * domains.
+   */
   Scalar checked(Scalar value, Type type, boolean isExplicit) {
     if (!type.hasDomains()) {
       return value;
@@ -86,7 +92,10 @@ public final class Coercions {
     return new Scalar.Conversion(type, checks, value, isExplicit);
   }
 
-  /** Converts the fields of {@code ROW}, whose untyped parameters have become text. */
+  /**
+   * Converts the fields of {@code ROW(...)} to those of a composite type. Untyped parameters in the
+   * row have become text by now, so they get an explicit cast.
+   */
   private Scalar row(List<Scalar> values, Type type, Casts.Use use) {
     List<Scalar> fields = new ArrayList<>();
     Streams.forEachPair(
@@ -104,8 +113,8 @@ public final class Coercions {
   }
 
   private Optional<Scalar> convertCollated(Scalar value, Type type, Casts.Use use) {
-    // A cast keeps the collation. The new one is a step of its own, so the printed text binds to an
-    // equal scalar.
+    // A cast keeps the value's collation. A new collation is a separate step, so that the printed
+    // text of this expression binds to an equal scalar.
     Optional<Scalar> cast = convert(value, type.withCollation(value.type().collation()), use);
     return type.collation().isEmpty()
         ? cast
@@ -122,7 +131,7 @@ public final class Coercions {
             type, Casts.relabel(value.type(), type), value, /* isExplicit= */ false);
   }
 
-  /** A value whose order matters. Text without a collation gets the default. */
+  /** Prepares a value whose order matters: text without a collation gets the default one. */
   Scalar sorted(Scalar value) {
     return relabel(value, value.type().sortedBy(defaultCollation()));
   }
@@ -146,6 +155,7 @@ public final class Coercions {
         .map(cast -> new Scalar.Conversion(type, cast, typed, isExplicit));
   }
 
+  /** Gives an untyped literal or parameter the wanted type. */
   private Scalar adopt(Scalar value, Type wanted) {
     Type type = wanted.withoutModifier();
     if (value instanceof Scalar.Constant constant) {
@@ -194,12 +204,12 @@ public final class Coercions {
                 "argument of %s must be type %s, not type %s", clause, type, value.type()));
   }
 
-  /** Makes a value without a type text. */
+  /** Converts an untyped literal or parameter to text. Other values stay as they are. */
   Scalar typed(Scalar value) {
     return value.type().equals(Types.UNKNOWN) ? implicit(value, Types.TEXT) : value;
   }
 
-  /** A value for sorting or grouping. */
+  /** Checks that a value can be sorted or grouped, and gives it a type if it has none. */
   Scalar ordered(Scalar value) {
     requireOrdered(value.type());
     return typed(value);

@@ -44,7 +44,10 @@ public final class ColumnNames {
     return List.copyOf(names);
   }
 
-  /** A name that survives a cast. */
+  /**
+   * The name that an expression gives its column even inside a cast, as {@code a} in {@code
+   * a::int}.
+   */
   private static Optional<String> strong(Expr expr) {
     return switch (expr) {
       case Expr.Name name -> Optional.of(name.parts().get(name.parts().size() - 1));
@@ -66,9 +69,11 @@ public final class ColumnNames {
     };
   }
 
+  /** The name for an expression without a strong one: the type of a cast, or {@code case}. */
   private static Optional<String> weak(Expr expr) {
     if (expr instanceof Expr.Cast cast) {
-      // B'1' is parsed as a cast that begins with its string.
+      // The parser turns a literal such as B'1' into a cast whose type has the position of its
+      // operand. Such a cast gives no name.
       return Optional.of(cast.type().name())
           .filter(type -> type.at() != cast.operand().at())
           .map(QualifiedName::name);

@@ -21,7 +21,10 @@ import java.util.Set;
 record Comparisons(ExprBinder exprs) {
   private static final Set<String> ROW_SYMBOLS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
-  /** Deeper nesting is refused like that of any other expression. */
+  /**
+   * Comparing rows by {@code <} or {@code >} nests one level for each field. More levels are
+   * refused, like deep nesting in any other expression.
+   */
   private static final int ORDERED_FIELDS_MAX = 100;
 
   Scalar operator(Expr.Operator operator) {
@@ -58,6 +61,8 @@ record Comparisons(ExprBinder exprs) {
     } else if (!ROW_SYMBOLS.contains(symbol) || left.size() > ORDERED_FIELDS_MAX) {
       throw SqlException.notSupported("the operator " + symbol + " between these rows");
     }
+    // (a, ...) <= (b, ...) becomes: a < b OR (a = b AND the same comparison of the remaining
+    // fields).
     Scalar rest = compare(left.subList(1, left.size()), symbol, right.subList(1, right.size()));
     return exprs.share(
         left.get(0),
@@ -102,7 +107,8 @@ record Comparisons(ExprBinder exprs) {
   }
 
   /**
-   * A list is an array if its values have a type in common, and otherwise a chain of comparisons.
+   * Binds {@code IN} with a list. It becomes {@code = ANY} of an array if the values have a common
+   * type, and otherwise an {@code OR} of comparisons.
    */
   Scalar in(Expr.In in) {
     if (in.operand() instanceof Expr.Row) {

@@ -64,7 +64,10 @@ public record Composites(ExprBinder exprs) {
     return value;
   }
 
-  /** A literal counts as text, but stays untyped for a later cast to a composite type. */
+  /**
+   * Binds {@code ROW(...)}. In the row's type an untyped literal counts as text, but the literal
+   * itself stays untyped, for a later cast to a composite type.
+   */
   private Scalar row(Expr.Row row) {
     List<Scalar> values = new ArrayList<>();
     List<Type.Field> fields = new ArrayList<>();
@@ -96,7 +99,10 @@ public record Composites(ExprBinder exprs) {
         .toList();
   }
 
-  /** A view uses the fields of a relation's row type as it would use the columns. */
+  /**
+   * Spreads a value of a table's or view's row type inside a view or another definition. The fields
+   * count as that relation's columns, so a view sees only those that existed when it was made.
+   */
   private List<NamedValue> columnsOf(Relation owner, Scalar row) {
     List<SqlColumn> columns = ViewText.columnsOf(owner);
     return columns.stream()
@@ -108,6 +114,7 @@ public record Composites(ExprBinder exprs) {
   }
 
   private Scalar select(Scalar row, String name) {
+    // A stored definition depends on the column behind the field that it names.
     if (row.type().isComposite() && exprs.binding().resolver().context().isForDefinitions()) {
       spread(row).stream()
           .filter(column -> column.name().equals(name))

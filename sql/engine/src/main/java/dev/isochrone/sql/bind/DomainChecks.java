@@ -32,7 +32,7 @@ public final class DomainChecks implements Cast {
   private final Type type;
   private final boolean isNotNull;
 
-  /** Those of base types come first. */
+  /** The checks of the domain and of the domains below it. Those of base types come first. */
   private final List<Check> checks = new ArrayList<>();
 
   /** For the elements, or for each field; empty if they have no domains. */
@@ -77,7 +77,10 @@ public final class DomainChecks implements Cast {
         "check constraints");
   }
 
-  /** Statements plan their snapshots, locks and regions without knowing of these checks. */
+  /**
+   * Refuses a check that calls a function which uses tables. Statements plan their snapshots, locks
+   * and regions without knowing of these checks.
+   */
   public static void refuseTables(Schema schema, RowExpression check) {
     if (Scalars.parts(check.scalar())
         .anyMatch(part ->

@@ -25,10 +25,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Binds the expressions of one clause.
+ * Binds the expressions of one clause: turns parsed expressions into typed {@code Scalar}s.
  *
  * @param clause its name in messages
- * @param calls takes the calls that need nodes of their own
+ * @param calls collects the calls that need plan nodes of their own: aggregates, window functions
+ * and set-returning functions
  * @param allowed the kinds of these calls that the clause may have
  */
 public record ExprBinder(
@@ -41,6 +42,7 @@ public record ExprBinder(
     this(binding, scope, clause, SelectCalls.NONE, Set.of());
   }
 
+  /** A binder for another clause of the same query, which allows at most these kinds of calls. */
   ExprBinder in(String other, SelectCalls.Kind... kinds) {
     return new ExprBinder(binding, scope, other, calls, Sets.intersection(allowed, Set.of(kinds)));
   }
@@ -114,7 +116,10 @@ public record ExprBinder(
     return columns;
   }
 
-  /** Only a bound subquery knows the name of a column that comes from a star. */
+  /**
+   * Names a column without an alias. A scalar subquery takes the name of its bound column, because
+   * the name behind a {@code *} is known only after binding.
+   */
   private static NamedValue named(Expr expr, Scalar value) {
     return expr instanceof Expr.Subquery
             && value instanceof Subquery subquery
@@ -259,7 +264,8 @@ public record ExprBinder(
   private Scalar cases(Expr.Case cases, Function<Expr, Scalar> toCondition) {
     List<Scalar> conditions =
         cases.whens().stream().map(when -> toCondition.apply(when.condition())).toList();
-    // As in PostgreSQL, ELSE has the first say in the type.
+    // ELSE comes first in this list, because as in PostgreSQL it has the first say in the result's
+    // type.
     List<Scalar> results =
         Lists.newArrayList(
             cases.otherwise().map(this::bind).orElse(new Constant(Types.UNKNOWN, null)));
@@ -285,8 +291,8 @@ public record ExprBinder(
   }
 
   /**
-   * Builds an expression that mentions a value several times. Only a cheap value without effects is
-   * repeated.
+   * Builds an expression that mentions a value several times. A small value without effects or
+   * subqueries is simply repeated. Any other is computed once into a slot.
    */
   Scalar share(Scalar value, UnaryOperator<Scalar> body) {
     if (Scalars.isWithin(value, REPEATED_PARTS_MAX)

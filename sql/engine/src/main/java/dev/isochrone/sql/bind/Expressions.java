@@ -92,7 +92,8 @@ public final class Expressions {
     if (Scalars.hasSubquery(scalar)) {
       throw SqlException.notSupported("a subquery in " + clause).at(expr.at());
     } else if (Scalars.parts(scalar).anyMatch(Scalar.Let.class::isInstance)) {
-      // It is stored as text, which would have to repeat the operand.
+      // A Let computes an operand once for several uses. The expression is stored as text, which
+      // would have to repeat that operand.
       throw SqlException.notSupported(
               "a volatile or very long operand of CASE, NULLIF or a comparison in " + clause)
           .at(expr.at());
@@ -106,6 +107,8 @@ public final class Expressions {
             part instanceof UserCall call && Temporary.has(call.function().object().spec()))) {
       throw SqlException.notSupported("a temporary function in " + clause).at(expr.at());
     } else if (binding.site().effect() != CallSite.Effect.NONE) {
+      // The expression calls functions that use tables. Their results may be written to the table
+      // that has this definition, so that table counts as their target.
       context.schema().tables().stream()
           .filter(table ->
               context

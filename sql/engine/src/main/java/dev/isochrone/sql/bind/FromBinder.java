@@ -32,7 +32,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Binds {@code FROM} clauses. */
+/**
+ * Binds {@code FROM} clauses. Each item becomes a plan node, and a {@code Range} that has the
+ * item's name and columns.
+ */
 public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   /** The planner's work grows with the cube of this. */
   private static final int RANGES_MAX = 200;
@@ -180,7 +183,11 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return derived(new QueryBinder(binding, Scope.EMPTY).bind(query), alias);
   }
 
-  /** A restore defines views over materialized views before it fills those. */
+  /**
+   * Handles a materialized view that has never been filled. A query fails at once. A definition
+   * binds, and fails only if it runs, because a restore defines views over materialized views
+   * before it fills those.
+   */
   private Source unpopulated(Table table, Source source) {
     SqlException error =
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
@@ -203,7 +210,8 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   }
 
   /**
-   * A name in a view keeps its meaning if a schema earlier on the search path gets that name, too.
+   * Resolves a name in a view's text among the relations that the view was made with. So the name
+   * keeps its meaning if a schema earlier on the search path gets that name, too.
    */
   private Relation usedBy(View view, QualifiedName name) {
     Schema schema = binding.resolver().context().schema();
@@ -216,7 +224,11 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
                 "relation \"%s\" of view \"%s\" does not exist", name, view.name()));
   }
 
-  /** A view does not see the columns that were added after it. */
+  /**
+   * How many of a relation's columns are visible here. A view does not see the columns that were
+   * added after it was made. Outside views, this records the number, for a view that is being
+   * defined.
+   */
   int width(Relation relation, int columnCount) {
     if (outer.view().isPresent()) {
       return Math.min(
@@ -226,7 +238,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return columnCount;
   }
 
-  /** A table with its first columns. The caller checks the privileges. */
+  /**
+   * Binds a scan of a table, of which only the first {@code width} columns can be named. The caller
+   * checks the privileges.
+   */
   public Source table(Table table, int width, From.Alias alias) {
 
     binding.security().requireVisible(table);
@@ -246,6 +261,8 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
         columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
       }
     }
+    // The last slot has the row's key, despite its declared type. It also serves as the range's
+    // presence, which is null if an outer join finds no row.
     ValueSlot key = binding.slot(Types.BOOL, alias.name(), "");
     slots.add(key);
     TableScan scan = new TableScan(table, slots);
@@ -275,7 +292,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return derived(rows, alias, new NamedValue(Range.TABLE_OID, oid));
   }
 
-  /** Gives rows slots of their own, which an outer join can clear. */
+  /**
+   * Binds the rows of a subquery or view as an item. They get slots of their own, which an outer
+   * join can set to null.
+   */
   Source derived(Rows rows, From.Alias alias) {
     return derived(rows, alias, new NamedValue("", Scalar.Constant.TRUE));
   }

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Binds the calls of functions in {@code FROM}. */
+/**
+ * Binds the calls of functions in {@code FROM}, such as {@code generate_series(1, 3) AS g(n)}, and
+ * names their columns as PostgreSQL does.
+ */
 record FunctionRanges(FromBinder from, ExprBinder exprs) {
   private static final Pattern OF_JSON = Pattern.compile("jsonb?_(to|populate)_record(set)?");
 
@@ -90,7 +93,10 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
         : result;
   }
 
-  /** Applies a column definition list, if there is one. */
+  /**
+   * Gives a call that returns {@code record} the type from its column definition list, as in {@code
+   * AS t(a int, b text)}.
+   */
   private Scalar define(Scalar value, List<Definition.Attribute> columns) {
     if (columns.isEmpty() && value.type().equals(Types.RECORD)) {
       throw SqlState.SYNTAX_ERROR.error(
@@ -107,6 +113,7 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
             columns.stream()
                 .map(column -> new Type.Field(column.name(), resolver.type(column.type())))
                 .toList());
+    // json_to_record and its kin become json_populate_record with a null of the wanted type.
     if (value instanceof Scalar.Call call
         && OF_JSON.matcher(call.routine().name()).matches()
         && call.type().equals(Types.RECORD)) {

@@ -18,15 +18,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Rewrites the expressions of a query with groups, so that they read only the keys, what these
- * determine, and aggregates.
+ * Rewrites the expressions of a query with {@code GROUP BY} or aggregates, so that they read only
+ * the group keys, the aggregates, and the columns that the keys determine. If a table's primary key
+ * is among the keys, it determines all columns of that table.
  */
 final class Grouping {
   private final Binding binding;
   private final Node input;
   private final Set<ValueSlot> inputs;
 
-  /** A key that is a column stays in its slot, where subqueries look for it. */
+  /**
+   * The slot of each group key. A key that is a plain column stays in that column's slot, where
+   * subqueries look for it.
+   */
   private final Map<Scalar, ValueSlot> keys = new LinkedHashMap<>();
 
   /**
@@ -34,6 +38,7 @@ final class Grouping {
    */
   private final Map<ValueSlot, Integer> determined = new HashMap<>();
 
+  /** The determined columns that the query uses. */
   private final Set<ValueSlot> dependents = new LinkedHashSet<>();
 
   Grouping(Binding binding, Node input, List<Scalar> keyValues, List<Range> ranges) {
@@ -61,6 +66,7 @@ final class Grouping {
         && primary.stream().map(scan.outputs()::get).allMatch(keys::containsKey);
   }
 
+  /** Rewrites an expression to read the keys' slots, or throws if it uses an ungrouped column. */
   Scalar over(Scalar scalar) {
     Scalar grouped = Scalars.replace(scalar, keys);
     for (ValueSlot slot : Scalars.slots(grouped)) {

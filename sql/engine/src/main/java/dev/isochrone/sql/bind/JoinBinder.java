@@ -38,6 +38,7 @@ record JoinBinder(FromBinder from) {
         columns(
             join, from.outer().with(left.ranges()), from.outer().with(right.ranges()), conditions);
     Node node = node(join.kind(), left.node(), right.node(), conditions);
+    // The join has a row if any of its parts has one.
     Scalar presence =
         Form.COALESCE.of(
             Types.BOOL, ranges.stream().filter(Range::isOpen).map(Range::presence).toList());
@@ -53,6 +54,8 @@ record JoinBinder(FromBinder from) {
                   Optional.empty(),
                   /* isOpen= */ true)));
     }
+    // The parts stay reachable by their names. Unqualified columns come from an unnamed range for
+    // the join.
     List<Range> all = new ArrayList<>(Lists.transform(ranges, Range::closed));
     all.add(new Range("", columns, presence, Optional.empty(), /* isOpen= */ true));
     return new Source(node, all);

@@ -7,8 +7,9 @@ import dev.isochrone.sql.type.Type;
 import java.util.function.Supplier;
 
 /**
- * Reads the quoted literals of one statement. A view keeps its text, and must mean the same to all
- * readers, so its dates always have the default order.
+ * Reads the quoted literals of one statement. A view is stored as text, and must mean the same to
+ * all readers. So dates in views are always read with the month first, whatever the session's
+ * {@code DateStyle} is.
  */
 final class LiteralReader {
   private final Environment session;

@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Applies the {@code FOR UPDATE} of one query to the items of its {@code FROM} that are no tables.
+ * Applies the {@code FOR UPDATE} of one query to the items of its {@code FROM} that are not plain
+ * tables.
  *
  * <pre>
  * item                                           effect
@@ -31,7 +32,7 @@ public final class LockedItems {
 
   private final List<Query.Locking> clauses;
 
-  /** The items that no outer join can clear. */
+  /** The items that are not on the nullable side of an outer join. */
   private final List<From> items = new ArrayList<>();
 
   private final List<Node> exempt = new ArrayList<>();
@@ -93,7 +94,8 @@ public final class LockedItems {
         && clausesOf(range.name()).findAny().isPresent()
         && project.scalars().stream()
             .noneMatch(each -> each.isVolatile() || Scalars.hasSubquery(each))) {
-      // Without the projection, the columns are computed from the rows as they are after a wait.
+      // Drops the subquery's projection, and uses its expressions as the columns. They are then
+      // computed above the lock, from the rows as they are after a wait.
       subqueries.put(range.name(), project.input());
       List<NamedValue> columns =
           Streams.zip(range.columns().stream(), project.scalars().stream(), NamedValue::with)

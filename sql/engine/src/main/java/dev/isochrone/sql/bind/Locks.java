@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds the locks of {@code FOR UPDATE}, {@code UPDATE} and {@code DELETE} above a {@code FROM}
- * clause with its conditions.
+ * Adds the row locks of {@code FOR UPDATE}, {@code UPDATE} and {@code DELETE} to a plan, above its
+ * {@code FROM} clause and conditions. A row may change while the statement waits for its lock. So
+ * each {@code Lock} node gets the conditions, and can test the newest version again.
  */
 public final class Locks {
   private static final int BATCH_ROWS_MAX = 1_000;
 
-  /** The inputs that no outer join can clear. */
+  /** The leaves of the {@code FROM} clause that are not on the nullable side of an outer join. */
   private final List<Node> inputs = new ArrayList<>();
 
   private final List<Scalar> conditions = new ArrayList<>();
@@ -142,6 +143,7 @@ public final class Locks {
     return node;
   }
 
+  /** Whether a condition has a subquery or a volatile function, which may read other rows. */
   private boolean needsSnapshot() {
     return conditions.stream().anyMatch(each -> each.isVolatile() || Scalars.hasSubquery(each));
   }

@@ -6,7 +6,10 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import java.util.List;
 
-/** Learns what the names in the text of one view mean, while that is bound. */
+/**
+ * Is told what the names in the text of one view mean, while that text is bound. It serves to print
+ * or amend the view.
+ */
 interface NameListener {
   View view();
 

@@ -41,6 +41,7 @@ record Ordering(
             .toList();
     List<Scalar> distinct =
         distinctOn.stream().map(key -> key(key, columns, exprs, "DISTINCT ON")).toList();
+    // ORDER BY must begin with the keys of DISTINCT ON, unless it has no other keys.
     List<Scalar> leading = SortKey.values(keys).stream().takeWhile(distinct::contains).toList();
     if (leading.size() < keys.size() && !leading.containsAll(distinct)) {
       throw SqlState.INVALID_COLUMN_REFERENCE.error(
@@ -139,7 +140,10 @@ record Ordering(
     return new Rows(bounds.isPresent() ? new Limit(node, bounds.get()) : node, sorted.columns());
   }
 
-  /** A volatile key that is also a column is computed once. */
+  /**
+   * Adds the sort. A volatile key that is also a column is computed once, so that both have the
+   * same value. The sort keeps only the slots that are read later, or all if rows will be locked.
+   */
   private Rows sort(Rows rows, boolean willLock) {
     List<Scalar> volatileKeys =
         SortKey.values(keys).stream().filter(Scalar::isVolatile).distinct().toList();
@@ -156,6 +160,7 @@ record Ordering(
         computed.isEmpty()
             ? rows.node()
             : new Project(rows.node(), List.copyOf(computed.values()), volatileKeys);
+    // The sort gets the bounds, and can drop rows beyond them, only if no later step removes rows.
     Node sort =
         new Sort(
             input,

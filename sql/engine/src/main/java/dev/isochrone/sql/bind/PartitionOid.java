@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The column {@code tableoid} of a partitioned table.
+ * The column {@code tableoid} of a partitioned table: the OID of the partition that has a row.
  *
- * @param operands the key, and the {@link Range#presence} of the row
+ * @param operands the value by which the table is partitioned, and the {@link Range#presence} of
+ * the row
  */
 record PartitionOid(Table table, List<Scalar> operands) implements Scalar {
   @Override

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query that is ready to run.
  *
- * @param widths the number of columns of each relation that it names, by its OID
- * @param usedColumns the numbers of the columns that it names, likewise
+ * @param widths the number of columns of each relation that it names, by the relation's OID
+ * @param usedColumns the numbers of the columns that it names, by the OID of their relation
  */
 public record PlannedQuery(
     Node node,

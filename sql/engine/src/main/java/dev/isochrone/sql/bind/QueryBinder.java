@@ -42,7 +42,10 @@ public record QueryBinder(Binding binding, Scope outer) {
               .at(table.at());
         };
 
-    /** Each call of the result is one use of the rows that the write returns. */
+    /**
+     * Binds one write. Each call of the returned supplier is one use of the rows that the write
+     * returns.
+     */
     Supplier<Rows> bind(Query.CommonTable table, Scope scope);
   }
 
@@ -69,6 +72,8 @@ public record QueryBinder(Binding binding, Scope outer) {
             .error("WITH query name \"%s\" specified more than once", table.name())
             .at(table.at());
       }
+      // With RECURSIVE, all names are visible from the start. Until its query is bound, a name
+      // fails.
       if (with.isRecursive()) {
         scope =
             scope.with(
@@ -107,6 +112,11 @@ public record QueryBinder(Binding binding, Scope outer) {
         .at(write.at());
   }
 
+  /**
+   * Binds a query of {@code WITH RECURSIVE}. Its form must be {@code seed UNION step}, where the
+   * step reads the rows of the previous round. A query that does not refer to itself is bound as
+   * usual.
+   */
   private Rows recursive(Query.CommonTable table, Query query) {
     if (!(query.body() instanceof Query.SetOperation union)
         || union.kind() != Query.SetOperation.Kind.UNION

@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The names that an item of {@code FROM} provides.
+ * The names that an item of {@code FROM} provides: its alias and its columns.
  *
  * @param name empty for a join without an alias
- * @param presence is null if an outer join has found no row of the item
- * @param isOpen whether its columns can be named without it. The parts of a join are not open,
- *     because the join has their columns
- * @param row its whole row, unless that is a record of the columns
+ * @param presence a value that is null exactly if an outer join has found no row of the item
+ * @param scan present if the item is a plain table
+ * @param isOpen whether its columns can be named without its name. The parts of a join are not
+ * open, because the join has their columns
+ * @param row its whole row, if that has a named composite type; otherwise the whole row is a record
+ * of the columns
  */
 public record Range(
     String name,
@@ -40,7 +42,9 @@ public record Range(
     this(name, columns, presence, scan, isOpen, Optional.empty());
   }
 
-  /** The same with a composite type for its whole row, if these are all its fields. */
+  /**
+   * Returns a copy whose whole row has a composite type, if these are all of that type's fields.
+   */
   Range withRow(Optional<Type> type, List<Scalar> fields) {
     return new Range(
         name,
@@ -52,7 +56,10 @@ public record Range(
             .map(found -> Form.ROW.of(found, fields)));
   }
 
-  /** The name of a catalog table's presence, which has the table's OID. */
+  /**
+   * The name of the column {@code tableoid}. In a catalog table, that column also serves as the
+   * presence.
+   */
   static final String TABLE_OID = "tableoid";
 
   Range closed() {
@@ -64,7 +71,10 @@ public record Range(
         .or(() -> hidden().filter(column -> column.name().equals(wanted)).findAny());
   }
 
-  /** The columns that only their names reach. */
+  /**
+   * The columns that can be named, but are not part of {@code *}: {@code tableoid} and a hidden
+   * home column.
+   */
   Stream<NamedValue> hidden() {
     return (presence instanceof ValueSlot slot && slot.name().equals(TABLE_OID))
         ? Stream.of(new NamedValue(TABLE_OID, slot))
@@ -97,13 +107,21 @@ public record Range(
     return found.stream().findFirst();
   }
 
-  /** The same column as the result of a function, whose whole row is that value and no record. */
+  /**
+   * Returns a copy for a function with one scalar result. Its whole row is that value, and not a
+   * record.
+   */
   Range asScalar() {
     return new Range(name, columns, columns.get(0).value(), scan, isOpen);
   }
 
-  /** All its columns as one value. */
+  /**
+   * All its columns as one value, as in {@code SELECT t FROM t}. It is null if an outer join has
+   * found no row.
+   */
   Scalar wholeRow() {
+    // For a scalar function, and for old and new in a trigger, the presence is the whole row
+    // already.
     if (NamedValue.values(columns).equals(List.of(presence))
         || (presence instanceof ValueSlot slot && slot.name().equals(ValueSlot.WHOLE_ROW))) {
       return presence;

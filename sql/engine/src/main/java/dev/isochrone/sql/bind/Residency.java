@@ -13,7 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Keeps what a statement derives from rows in the residency domains of their tables. */
+/**
+ * Keeps values that a statement derives from rows inside the residency domains of their tables.
+ * Values could leave by being written to another table, or as the keys of a lookup in another
+ * table. A table is <b>resident</b> if it has a residency.
+ */
 public final class Residency {
   private static final Set<String> ROW_FUNCTIONS =
       Set.of("isochrone_conflicts", "isochrone_siblings");
@@ -33,7 +37,11 @@ public final class Residency {
     }
   }
 
-  /** Refuses a read whose conditions would take the values of resident rows to another region. */
+  /**
+   * Refuses a function's read of a table if its conditions could take values of these sources out
+   * of their domain. The read is safe if the table is within that domain, is read locally, or has
+   * only homes that the source or this node has, too.
+   */
   public static void requireNear(Collection<Table> sources, Table read, Store store) {
     for (Table source : sources) {
       if (!isWithin(read, source)
@@ -55,7 +63,10 @@ public final class Residency {
     return !domains(table).isEmpty();
   }
 
-  /** Notes the tables whose rows a function may return. */
+  /**
+   * Records the table whose rows a function such as {@code isochrone_conflicts} returns as read. If
+   * its argument is no constant, all tables count.
+   */
   static void addReads(Binding binding, Scalar.Call call) {
     if (ROW_FUNCTIONS.contains(call.routine().name())) {
       Scalar named = call.operands().get(0);
@@ -67,7 +78,10 @@ public final class Residency {
     }
   }
 
-  /** The OIDs of the tables that must not be sent values from the others. */
+  /**
+   * Among the tables that a statement reads, the OIDs of those that must not be sent values from
+   * the others.
+   */
   static Set<Integer> distant(List<Table> reads) {
     List<Table> resident = reads.stream().filter(table -> !domains(table).isEmpty()).toList();
     return reads.stream()
@@ -76,6 +90,7 @@ public final class Residency {
         .collect(Collectors.toSet());
   }
 
+  /** Whether a table is stored only where the rows of a source may be. */
   private static boolean isWithin(Table table, Table source) {
     return domains(source).isEmpty()
         || (!domains(table).isEmpty() && domains(source).containsAll(domains(table)));

@@ -59,8 +59,8 @@ public record Resolver(Library library, Context context, List<String> searchPath
   }
 
   /**
-   * The functions of users with this name, in the order of the path. Temporary ones need their
-   * schema.
+   * The functions of users with this name, in the order of the search path. A temporary function is
+   * found only if the name has its schema.
    */
   public List<UserFunction> functions(QualifiedName name) {
     List<UserFunction> found = new ArrayList<>(0);
@@ -82,7 +82,8 @@ public record Resolver(Library library, Context context, List<String> searchPath
   }
 
   /**
-   * A call of an extension's function gets the name of its routine. Other calls stay as they are.
+   * Renames a call of an extension's function to the built-in routine that implements it. Other
+   * calls stay as they are, as does one that a user's function with as many parameters could take.
    */
   Expr.Call throughExtensions(Expr.Call call) {
     QualifiedName name = call.name();
@@ -179,14 +180,17 @@ public record Resolver(Library library, Context context, List<String> searchPath
     }
   }
 
-  /** The stored expression of an index is bound without a session, and has passed this check. */
+  /**
+   * Refuses a feature until the format level has it. A context without a session skips the check:
+   * it binds the stored expression of an index, which has passed the check before.
+   */
   void requireMoreExtensions(String what) {
     if (context.hasAuthority()) {
       FormatChecks.require(context.store(), FormatFeature.MORE_EXTENSIONS, what);
     }
   }
 
-  /** The type of a variable. */
+  /** Resolves the declared type of a variable: a name, or {@code table.column%TYPE}. */
   public Type declaredType(DeclaredType declared) {
     if (declared instanceof DeclaredType.Named named) {
       return type(named.name());

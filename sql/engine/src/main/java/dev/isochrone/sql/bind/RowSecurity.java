@@ -46,16 +46,27 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Checks the privileges on the relations of one statement, and binds their policies. */
+/**
+ * Checks the privileges on the relations and columns of one statement, and adds the conditions of
+ * row security policies to its scans.
+ *
+ * <p>Inside a view, the checks use the rights of the view's owner: the view <b>lends</b> them to
+ * its reader. It does so only for a reader who has SQL's privilege on the view. A reader who relies
+ * on grants of the cluster needs those on the view's tables.
+ */
 public final class RowSecurity {
-  /** What a row must meet: one restrictive policy, or without a name any of the permissive ones. */
+  /**
+   * A condition that a row must meet. With a name it is one restrictive policy. Without a name it
+   * is the {@code OR} of all permissive policies.
+   */
   public record Condition(Optional<String> policy, Scalar test) {}
 
   /**
    * What the expressions of a policy name.
    *
-   * @param columns their numbers, by the OIDs of their relations
-   * @param isVerbatim whether the bound expressions can't be printed
+   * @param columns the numbers of the columns, by the OIDs of their relations
+   * @param isVerbatim whether the policy must be kept as written, because its bound expressions
+   * can't be printed
    */
   public record Uses(
       Map<QualifiedName, Relation> relations,
@@ -69,10 +80,13 @@ public final class RowSecurity {
   /** The OIDs of the tables whose policies are being bound. */
   private final Set<Integer> open = new HashSet<>();
 
-  /** The columns that their readers lack a privilege on, each with its refusal. */
+  /**
+   * The slots of the columns on which their reader lacks the privilege, each with the error for
+   * using it.
+   */
   private final Map<Scalar, Supplier<SqlException>> forbidden = new HashMap<>();
 
-  /** The owner of the view that is being bound. */
+  /** The owner of the view that is being bound, if that view lends its owner's rights. */
   private Optional<Actor> lender = Optional.empty();
 
   RowSecurity(Binding binding, Context context) {
@@ -80,6 +94,10 @@ public final class RowSecurity {
     this.context = context;
   }
 
+  /**
+   * Binds the expressions of a policy without checks, to find the relations and columns that they
+   * use.
+   */
   public static Uses usesOf(Library library, Context context, Table table, List<Expr> exprs) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
     List<ValueSlot> slots =
@@ -106,7 +124,10 @@ public final class RowSecurity {
     return lender.orElseGet(context.authority()::current);
   }
 
-  /** Call it for each name of a relation. */
+  /**
+   * Requires {@code USAGE} on the schema of a relation. Call it for each name of a relation. Names
+   * in a view are not checked.
+   */
   public void onName(QualifiedName name, Relation relation, Scope scope) {
     if (scope.view().isPresent()) {
       return;
@@ -114,7 +135,8 @@ public final class RowSecurity {
     if (!context.authority().isChecking()) {
       named.put(name, relation);
     }
-    // Grants on its tables suffice for a view that lends nothing.
+    // A view lends nothing to a user who has only grants of the cluster. That user needs grants on
+    // the view's tables, but no right to its schema.
     boolean isOpen =
         relation instanceof View view
             && actor().isPlainCaller()
@@ -143,7 +165,10 @@ public final class RowSecurity {
     }
   }
 
-  /** The names in stored texts were checked for their authors. */
+  /**
+   * Requires {@code USAGE} on the schema of a function, except in stored texts. Their names were
+   * checked for their authors.
+   */
   void onName(UserFunction function) {
     if (context.hasAuthority() && context.owner().isEmpty()) {
       actor().requireUsage(context.schema(), function.object());
@@ -159,6 +184,7 @@ public final class RowSecurity {
     if (table.object().protection().has(Flag.HIDES_PAST)
         && context.authority().state().readsPast()) {
       Guarded object = Guarded.of(table.object());
+      // Only the owner may read this table's past, and no view lends that right.
       if (!context.authority().current().owns(object)) { // No view lends the past.
         throw context
             .authority()
@@ -168,7 +194,9 @@ public final class RowSecurity {
     }
   }
 
-  /** The same for each column at these positions. */
+  /**
+   * Requires a privilege on each column at these positions, if the table has privileges on columns.
+   */
   public void require(Table table, Privilege privilege, Collection<Integer> positions) {
     if (context.authority().isChecking() && !table.object().protection().columns().isEmpty()) {
       actor()
@@ -196,7 +224,10 @@ public final class RowSecurity {
     }
   }
 
-  /** Call it for each value that a name stands for. */
+  /**
+   * Throws if a value uses a column that its reader may not read. Call it for each value that a
+   * name stands for.
+   */
   void onUse(Scalar value) {
     if (!forbidden.isEmpty()) {
       Scalars.parts(value)
@@ -219,7 +250,10 @@ public final class RowSecurity {
     }
   }
 
-  /** A lock counts as an update. Among the grants of the cluster, that to delete suffices. */
+  /**
+   * Checks the right to lock the rows of a scan, which counts as an update. A user whom the cluster
+   * grants deletions may lock, too, unless row security applies.
+   */
   void restrictToLockable(TableScan scan) {
     Optional<Actor> before = lender;
     lender = Optional.empty(); // A view lends no right to lock.
@@ -232,8 +266,9 @@ public final class RowSecurity {
   }
 
   /**
-   * A view lends its owner's rights only to the holders of a privilege. With grants of the cluster,
-   * its reader needs them on its tables.
+   * Binds the query of a view, with the rights that apply inside it. The view lends its owner's
+   * rights only to a reader who has the privilege {@code SELECT} on it, and not with {@code
+   * security_invoker}.
    */
   Rows inView(View view, Supplier<Rows> query) {
     if (!context.authority().isChecking()) {
@@ -241,6 +276,8 @@ public final class RowSecurity {
     }
     Optional<Actor> before = lender;
     Guarded object = Guarded.of(view.object());
+    // Without the privilege, a role from CREATE ROLE is refused, as is any role without access
+    // control. Other users go on with their own grants.
     if (!actor().holds(object, Privilege.SELECT)) {
       if (!context.store().access().policy().isEnabled()
           || context.authority().roles().definition(actor().name()).isDeclared()) {
@@ -249,6 +286,7 @@ public final class RowSecurity {
     } else if (object.protection().has(Flag.INVOKER)) {
       lender = Optional.empty();
     } else if (object.protection().has(Flag.OWNED) || !actor().isSuperuser()) {
+      // A superuser does not get here for a view with a nominal owner, who has no owner's rights.
       lender = Optional.of(context.authority().actor(object.owner()));
     }
     try {
@@ -295,11 +333,13 @@ public final class RowSecurity {
   }
 
   /**
-   * Like a view, a policy sees none of the statement's names, and only the relations that it was
-   * made with.
+   * Binds the stored text of a policy as if it were a view. So it sees none of the statement's
+   * names, and only the relations that it was made with.
    */
   private Scalar bind(TableScan scan, Part.Policy policy, String text) {
     Table table = scan.table();
+    // A view resolves names only to the objects in this map. The policy sees all columns of its
+    // relations.
     Map<Integer, Integer> widths = new HashMap<>();
     policy
         .sources()
@@ -324,6 +364,8 @@ public final class RowSecurity {
             table.object(),
             new ObjectDefinition.Query(text, List.of(Schema.PUBLIC), List.of(), new TreeMap<>()),
             widths);
+    // A policy that reads tables would recurse forever if it is reached again from its own
+    // subqueries.
     boolean isOutermost = open.add(table.oid());
     if (!isOutermost && !policy.sources().isEmpty()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(

@@ -36,7 +36,7 @@ public record Rows(Node node, List<NamedValue> columns) {
     return new Rows(new Project(node, slots, values), columns).withValues(List.copyOf(slots));
   }
 
-  /** Another node, with new slots for these columns. */
+  /** Returns rows with the same columns in new slots, which the node from {@code other} fills. */
   public Rows alike(Binding binding, Function<List<ValueSlot>, Node> other) {
     List<ValueSlot> slots =
         columns.stream().map(column -> binding.slot(column.value().type(), column.name())).toList();

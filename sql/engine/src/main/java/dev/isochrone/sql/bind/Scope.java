@@ -19,10 +19,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that a part of a statement can use.
+ * The names that a part of a statement can use. Scopes nest, and a name is searched from the
+ * innermost one outwards.
  *
- * @param commonTables each call is one use
- * @param view the view whose text this is
+ * @param ranges the items of {@code FROM}
+ * @param commonTables the queries of {@code WITH}. Each call of a supplier is one use of its query
+ * @param view the view whose text is being bound, if any
+ * @param variables those of a function of PL/pgSQL
  * @param enclosing the clause that has this subquery
  */
 public record Scope(

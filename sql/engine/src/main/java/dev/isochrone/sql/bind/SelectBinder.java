@@ -65,6 +65,7 @@ final class SelectBinder {
           "DISTINCT ON with set-returning functions in the select list");
     }
     if (!keys.isEmpty() || select.having().isPresent() || !calls.aggregates().isEmpty()) {
+      // Set-returning functions in the group keys run before the grouping.
       expand(keys, scalar -> scalar);
       Grouping grouping = new Grouping(binding, node, keys, scope.ranges());
       values = values.stream().map(grouping::over).toList();
@@ -99,7 +100,10 @@ final class SelectBinder {
                 : Optional.empty());
   }
 
-  /** A name means a column of the input, if there is one, and otherwise one of the result. */
+  /**
+   * Binds a key of {@code GROUP BY}. A name means a column of the input, if there is one, and
+   * otherwise a column of the result.
+   */
   private Scalar groupKey(Expr key, List<NamedValue> columns) {
     boolean isInput =
         key instanceof Expr.Name name

@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The calls of one {@code SELECT} that nodes of their own compute. Its expressions read their
- * results from slots.
+ * Collects the calls of one {@code SELECT} that need plan nodes of their own: aggregates, window
+ * functions and set-returning functions. Each call gets a slot, from which the surrounding
+ * expression reads its result.
  *
  * @param inputs the slots of its {@code FROM} clause
  * @param windows its {@code WINDOW} clause
@@ -71,8 +72,10 @@ public record SelectCalls(
   }
 
   /**
-   * Adds the generators that these scalars read and that have no node yet. Those in the arguments
-   * of others come first.
+   * Adds nodes for the generators whose results {@code users} read, and removes these generators
+   * from the map. A generator in the arguments of another gets an earlier node.
+   *
+   * @param rewrite is applied to each call first, for example to make it read group keys
    */
   public Node expand(
       Binding binding, Node input, List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {

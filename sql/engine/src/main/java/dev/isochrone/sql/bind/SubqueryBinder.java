@@ -30,8 +30,9 @@ public record SubqueryBinder(ExprBinder exprs) {
   }
 
   /**
-   * Compares with an array of the query's values. For rows, that is an array of the comparisons'
-   * results.
+   * Binds {@code ANY} or {@code ALL} with a subquery. A single value is compared with an array of
+   * the query's values. Otherwise the comparison runs inside the subquery, and {@code TRUE} is
+   * compared with the array of its results.
    */
   Scalar each(Expr.EachRow each) {
     Comparisons comparisons = new Comparisons(exprs);
@@ -54,7 +55,10 @@ public record SubqueryBinder(ExprBinder exprs) {
             comparisons.compare(left, each.symbol(), right.values())));
   }
 
-  /** {@code ANY} where null counts as false. The planner can then search the query's rows. */
+  /**
+   * Binds {@code ANY} as an {@code EXISTS}, for a condition in which null counts as false. The
+   * planner can then search the query's rows.
+   */
   Scalar existsMatch(Expr.EachRow each) {
     Comparisons comparisons = new Comparisons(exprs);
     List<Scalar> left = comparisons.fields(each.left());
@@ -68,8 +72,10 @@ public record SubqueryBinder(ExprBinder exprs) {
   }
 
   /**
-   * {@code NOT IN} for a row, where null counts as false: no row of the query may be equal. Such a
-   * row is equal, or one of the two has a null. The planner can search for these cases.
+   * Binds {@code NOT IN} for a row as a {@code NOT EXISTS}, for a condition in which null counts as
+   * false. No row of the query may make the comparison true or null. Such a row is equal, or one of
+   * the two rows has a null. These cases are spelled out in an extra condition, so that the planner
+   * can search for them.
    */
   Scalar notIn(Expr.EachRow each) {
     Comparisons comparisons = new Comparisons(exprs);

@@ -14,7 +14,11 @@ import java.util.function.BiFunction;
  * ordinary operand.
  */
 final class TrigramOperators {
-  /** A threshold has the name of its function, as in {@code pg_trgm.similarity_threshold}. */
+  /**
+   * The similarity function behind an operator, and whether it takes the operands in reverse. The
+   * setting for the threshold is named after the function, as in {@code
+   * pg_trgm.similarity_threshold}.
+   */
   private record Meaning(String function, boolean isSwapped) {}
 
   private static final Meaning WHOLE = new Meaning("pg_trgm.similarity", /* isSwapped= */ false);
@@ -23,7 +27,7 @@ final class TrigramOperators {
   private static final Meaning STRICT =
       new Meaning("pg_trgm.strict_word_similarity", /* isSwapped= */ false);
 
-  /** Those with a percent sign test a threshold, and the others give a distance. */
+  /** The operators with a percent sign test a threshold, and the others give a distance. */
   private static final Map<String, Meaning> MEANINGS =
       Map.of(
           "%",

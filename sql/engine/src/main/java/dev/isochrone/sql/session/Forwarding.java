@@ -26,12 +26,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a statement that is its own transaction to its only home, where a {@link ForwardedRun} runs
- * it. That takes one round trip, instead of one for each index, lock and step of the commit. A
- * short query of this region goes to the node that leads its partitions.
+ * Runs a statement at another node if that saves round trips. The node of the connection, the
+ * gateway, sends the statement's text, and a {@link ForwardedRun} at the other node runs and
+ * commits it. The statement must be the only one of its transaction. There are two cases:
+ *
+ * <ul>
+ * <li>All rows of the statement have their home in one other region. Forwarding then takes one
+ * round trip, instead of one for each index, lock and step of the commit.
+ * <li>A short query of this region goes to the node that leads the region's partitions.
+ * </ul>
+ *
+ * <p>The other node may <b>hand the statement back</b> without effect, for example because the
+ * statement needs its session. The gateway then runs the statement itself. In the methods below,
+ * the parameter {@code here} is that local run.
  */
 record Forwarding(SessionContext context, Settings settings, TransactionBlocks transactions) {
-  /** Only saves a round trip: the home hands back whatever uses the session. */
+  /**
+   * Finds calls of functions that use the session. Keeping such a statement here only saves a round
+   * trip, because the home would hand it back.
+   */
   private static final Pattern USES_SESSION =
       Pattern.compile("(?i)\\b(pg_\\w+|set_config|setval|currval|lastval)\\s*\\(");
 
@@ -45,7 +58,10 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     }
   }
 
-  /** Runs an announced statement at its only home, or else here. */
+  /**
+   * Runs a statement at another node if possible, or else here. The caller must have announced the
+   * statement with {@code TransactionBlocks.onQuery}.
+   */
   Output run(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
     if (prepared.isOneRead() || !isAllowed() || prepared.parsed().statement() instanceof Control) {
@@ -61,6 +77,10 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     }
   }
 
+  /**
+   * Offers a short query to the node that leads this region's partitions. Runs the query here if it
+   * does not qualify, or if that node does not answer it.
+   */
   private Output runInRegion(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
     Store store = context.store();
@@ -75,11 +95,20 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     return here.get();
   }
 
+  /**
+   * Whether one other node leads all partitions, and this node would have to ask it for each read.
+   * With {@code FOLLOWED}, this node's own replicas can serve the reads of READ COMMITTED.
+   */
   private boolean isFasterAtLeader(Store.Leaders leaders) {
     return leaders == Store.Leaders.ON_ONE_NODE
         || (leaders == Store.Leaders.FOLLOWED && !transactions.isReadCommitted());
   }
 
+  /**
+   * Sends the statement to its only home, if it has one. If the plan does not tell the home, the
+   * statement begins here, and a listener sends it once a search for its rows points to another
+   * region. {@code EXPLAIN} is never sent, but a plain one gets a line about forwarding.
+   */
   private Output runAtHome(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
     Execution run = new Execution(context, parameters, 0);
@@ -108,7 +137,11 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     }
   }
 
-  /** The commit of a session with locks must check that it still has them. */
+  /**
+   * Whether the transaction and the session allow forwarding. A session with session-level locks
+   * stays here, because its commit must check that it still has them. So does a session with
+   * temporary objects, which exist only at this node.
+   */
   private boolean isAllowed() {
     return transactions.isAlone()
         && settings.reach().pushesDown()
@@ -117,12 +150,16 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
         && Temporary.namespaceIn(context.schema()).isEmpty();
   }
 
+  /** Whether the statement's text is short enough to send, and seems not to use the session. */
   private static boolean isPortable(Prepared prepared) {
     return prepared.parsed().text().length() < ForwardedStatement.BYTES_MAX
         && !USES_SESSION.matcher(prepared.parsed().text()).find();
   }
 
-  /** The ids of a session ascend only if they all come from its own node. */
+  /**
+   * Evaluates the {@code nextval} calls of an insert here, so that the ids can travel with the
+   * statement. The ids of a session ascend only if they all come from its own node.
+   */
   private void drawIds(List<Scalar.Call> calls, Execution run) {
     Map<Integer, Long> before = Map.copyOf(context.currentValues());
     ListMultimap<Integer, Long> ids = ArrayListMultimap.create();
@@ -132,12 +169,15 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
       }
     }
     context.drawnIds().putAll(ids);
-    // Only its use makes an id current.
+    // Restores currval: a drawn id becomes current only when the statement uses it.
     context.currentValues().clear();
     context.currentValues().putAll(before);
   }
 
-  /** Returns only if the statement has had no effect. */
+  /**
+   * Sends the statement, and throws {@code Answered} if the other node has run it. Returns only if
+   * the statement has had no effect, because it was not sent or was handed back.
+   */
   private void send(Region home, Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     String text = prepared.parsed().text();
     Bytes statement =
@@ -173,6 +213,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     context.checkCancelled();
   }
 
+  /** Rolls back what the statement has done here, and takes over the other node's result. */
   private Output accept(ForwardedStatement.Answer answer, int width) {
     context.onRunElsewhere();
     transactions.discardWork();
@@ -182,6 +223,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     return new Output(rows.iterator(), returned -> answer.tag());
   }
 
+  /** Appends a line to a plan that says where the statement would be forwarded, if anywhere. */
   private static Output explain(OnlyHome only, Output plan) {
     List<@Nullable Object[]> lines = Lists.newArrayList(plan.rows());
     only.ofPlan()

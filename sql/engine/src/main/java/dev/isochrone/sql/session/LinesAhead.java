@@ -37,6 +37,10 @@ final class LinesAhead {
     }
   }
 
+  /**
+   * Consecutive lines, with the settings under which they are parsed. The task {@code parsing}
+   * returns false if a field has failed.
+   */
   private record Chunk(Queue<Line> lines, Surroundings parsedIn, FutureTask<Boolean> parsing) {}
 
   private final Supplier<Optional<Line>> source;
@@ -45,6 +49,7 @@ final class LinesAhead {
   private Chunk present;
   private Chunk coming;
   private boolean hasEnded;
+  /** An error in reading the data. It is thrown after all lines before it were returned. */
   private @Nullable SqlException failure;
 
   LinesAhead(Supplier<Optional<Line>> source, List<Type> types, Context context) {
@@ -55,19 +60,21 @@ final class LinesAhead {
     this.coming = read();
   }
 
-  /** Empty at the end of the data. */
+  /** Returns the next line, or empty at the end of the data. */
   Optional<Line> next() {
     if (present.lines().isEmpty()) {
       present = coming;
       coming = read();
     }
+    // Parses the chunk on this thread. If the other thread has begun the task, this does nothing.
     present.parsing().run(); // Unless the other thread has begun.
     boolean isParsed = requireNonNull(Futures.getUnchecked(present.parsing()));
     Line line = present.lines().poll();
     if (line == null && failure != null) {
       throw failure;
     }
-    // A trigger or default may have changed the settings.
+    // Returns the line without its parsed values if parsing has failed, or if a trigger or default
+    // has changed the settings since.
     return Optional.ofNullable(
         (line == null || (isParsed && present.parsedIn().hasSettingsOf(context)))
             ? line

@@ -58,7 +58,10 @@ final class LockStatements {
     }
   }
 
-  /** Locks the target of {@code COPY}, which has no plan. */
+  /**
+   * Checks the privileges for {@code COPY FROM}, and locks its table. Other statements do that
+   * through their plans, but {@code COPY} has none.
+   */
   static void lockTarget(Control.CopyIn copy, SessionContext context) {
     withCurrent(
         copy.table(),
@@ -88,7 +91,10 @@ final class LockStatements {
         });
   }
 
-  /** A name may mean another table after a wait for its lock. */
+  /**
+   * Resolves a name and locks its relation. Repeats that until the name still means the locked
+   * relation, because a name may mean another table after a wait for the lock.
+   */
   private static void withCurrent(
       QualifiedName name, SessionContext context, Consumer<Relation> lock) {
     Resolver resolver = new Resolver(context.library(), context);
@@ -99,13 +105,19 @@ final class LockStatements {
     } while (resolver.relation(name).spec().id() != relation.spec().id());
   }
 
+  /**
+   * Requires {@code UPDATE}, {@code DELETE} or {@code TRUNCATE} on a table. For two weak modes,
+   * {@code SELECT} or {@code INSERT} also suffices.
+   */
   private static void authorize(Context context, SqlObject table, LockMode mode) {
     Actor actor = context.authority().current();
     Privilege wanted =
         mode == LockMode.ACCESS_SHARE
             ? Privilege.SELECT
             : mode == LockMode.ROW_EXCLUSIVE ? Privilege.INSERT : Privilege.UPDATE;
-    // The store checks the grants of a caller who has no privilege.
+    // The check is skipped for the connection's own user if that has no SQL privilege on the table,
+    // and the engine has not taken over the table's checks (vouched for it). The store then checks
+    // the user's grants instead.
     if (!actor.isCaller()
         || context.store().access().isVouchedFor(table.spec())
         || Stream.of(Privilege.values()).anyMatch(each -> actor.holds(Guarded.of(table), each))) {
@@ -117,6 +129,10 @@ final class LockStatements {
     return relation instanceof Table table && table.materialization().isEmpty();
   }
 
+  /**
+   * Locks a table, or all tables that a view uses. A temporary or new table needs no lock, because
+   * no other session knows it.
+   */
   private static void lockRelation(Relation relation, Control.Lock lock, Context context) {
     if (relation instanceof View view) {
       view.widths().keySet().stream()
@@ -141,7 +157,10 @@ final class LockStatements {
     }
   }
 
-  /** The right to lock its parent suffices. */
+  /**
+   * Locks a partition of a partitioned table. It checks no SQL privilege, because the right to lock
+   * the parent suffices.
+   */
   private static void lockPartition(Table partition, Control.Lock lock, Context context) {
     NamedLock wanted = new NamedLock(LockName.ofTable(partition.spec().id()), lock.mode());
     if (!context.workspace().isPrivate(partition.spec())) {
@@ -153,6 +172,10 @@ final class LockStatements {
     }
   }
 
+  /**
+   * Defines {@code pg_advisory_lock} and its variants: shared or exclusive, with one key or two,
+   * waiting or not, and for the session or the transaction.
+   */
   static void define(Overloads functions) {
     for (LockMode mode : List.of(LockMode.EXCLUSIVE, LockMode.SHARE)) {
       String suffix = mode == LockMode.SHARE ? "_shared" : "";

@@ -10,9 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The stored settings with which sessions begin. */
+/**
+ * Applies {@code SET} and {@code RESET} of {@code ALTER ROLE} and {@code ALTER DATABASE} to the
+ * stored settings with which sessions begin.
+ */
 final class LoginSettings {
-  /** Whether a session may have these depends on its user. */
+  /**
+   * Settings that can't be stored, because it depends on a session's user whether the session may
+   * have them.
+   */
   private static final Set<String> PRIVILEGED =
       Set.of(Authority.ROLE, Authority.SESSION_USER, "session_replication_role");
 
@@ -33,7 +39,10 @@ final class LoginSettings {
         .withHint("Use ALTER DATABASE ... SET, or the option survive of a table.");
   }
 
-  /** The same for a database. */
+  /**
+   * Returns the settings of a database after a {@code SET} or {@code RESET}. {@code RESET ALL}
+   * keeps the resource limits.
+   */
   static Map<String, String> change(Map<String, String> before, Control change) {
     Map<String, String> after = new LinkedHashMap<>(before);
     if (!(change instanceof Control.Set set)) {

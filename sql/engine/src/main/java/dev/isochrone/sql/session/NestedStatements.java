@@ -41,14 +41,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the statements of functions in the transaction of their caller. Each runs to its end before
- * the function goes on, so that no loop holds a snapshot across writes, DDL and commits.
+ * Plans and runs the SQL statements inside functions, procedures and {@code DO} blocks, in the
+ * transaction of their caller. The interpreter of functions calls this class through {@code Host}.
+ *
+ * <p>Each statement runs to its end before the function goes on, so that no loop holds a snapshot
+ * across writes, DDL and commits.
  */
 final class NestedStatements implements Host {
   private static final int CACHED_CHARACTERS_MAX = 256 << 10;
   private static final int PLAN_CHARACTERS_MIN = 512;
 
-  /** After these, the statement must run again, or the transaction or the node is in doubt. */
+  /**
+   * The SQLSTATEs that no {@code EXCEPTION} block may catch. After these, the statement must run
+   * again, or the state of the transaction or the node is uncertain.
+   */
   private static final Pattern NEVER_CAUGHT = Pattern.compile("(08|57|58|XX)...|4000.");
 
   private static final Set<Class<?>> ONLY_FOR_CLIENTS =
@@ -79,11 +85,13 @@ final class NestedStatements implements Host {
           .build();
 
   /**
-   * Whether only procedures and blocks lie between here and a statement that is its own
-   * transaction.
+   * Whether {@code COMMIT} and {@code ROLLBACK} are allowed here. They are if the client's
+   * statement is the only one of its transaction, and only procedures and {@code DO} blocks lie
+   * between it and here.
    */
   private boolean canCommit;
 
+  /** Whether an {@code ALTER} is running; see {@code alter}. */
   private boolean isAltering;
 
   NestedStatements(SessionContext context, Settings settings) {
@@ -112,12 +120,19 @@ final class NestedStatements implements Host {
         });
   }
 
+  /**
+   * Tells the transaction that a statement begins which may write, and which further statements may
+   * follow.
+   */
   private static void announce(TransactionBlocks transactions) {
     transactions.onStatement(/* isLast= */ false);
     transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
   }
 
-  /** Runs an {@code ALTER}. The rewrite of a table would miss what its functions write. */
+  /**
+   * Runs an {@code ALTER}, and forbids the functions that it calls to write. The rewrite of a table
+   * would miss their writes.
+   */
   String alter(Supplier<String> statement) {
     isAltering = true;
     try {
@@ -201,6 +216,8 @@ final class NestedStatements implements Host {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error(
             "a function cannot write within a security-restricted operation");
       }
+      // A query, write or call takes the function's variables as parameters. CREATE TABLE AS takes
+      // them as constants, and other statements see none.
       Variables variables =
           command().isPresent()
               ? frame
@@ -220,6 +237,7 @@ final class NestedStatements implements Host {
                         : Returned.of(prepared.columns(), runUtility(prepared), rowsMax, memory));
         return returned;
       } finally {
+        // After a success, the returned rows still need this memory.
         if (returned == null) {
           memory.release();
         }
@@ -227,6 +245,10 @@ final class NestedStatements implements Host {
     }
   }
 
+  /**
+   * Runs a query, write or call. In a volatile function it becomes a nested statement, which sees
+   * the writes so far. Otherwise it reads at its caller's snapshot.
+   */
   private Returned runCommand(
       Prepared prepared, @Nullable Object[] values, long rowsMax, boolean isVolatile) {
     Command command = prepared.command();
@@ -237,6 +259,7 @@ final class NestedStatements implements Host {
                 prepared.command().run(context, values, rowsMax),
                 rowsMax,
                 context.memory());
+    // A command without tables and without effects of functions needs no transaction.
     if (prepared.locks().isEmpty() && command.callEffect() == CallSite.Effect.NONE) {
       return once.get();
     }
@@ -262,12 +285,16 @@ final class NestedStatements implements Host {
         : once.get();
   }
 
+  /** Runs work as a nested statement of the transaction, in which no commit is allowed. */
   private <T> T nest(Supplier<T> statement) {
     SqlTransaction transaction = context.transaction();
     context.runner().ifPresent(any -> transaction.stored().setLockTimeout(settings.lockTimeout()));
     return withCommits(/* areAllowed= */ false, () -> transaction.nest(statement));
   }
 
+  /**
+   * Runs a statement that is no query, write or call, such as DDL, {@code SET} or {@code COMMIT}.
+   */
   private Result runUtility(Prepared prepared) {
     Statement statement = prepared.parsed().statement();
     Output output = Output.of("");
@@ -293,11 +320,13 @@ final class NestedStatements implements Host {
     try {
       return session().start(prepared, new Object[0], Long.MAX_VALUE);
     } finally {
-      // Takes the announced snapshot, which the outer statement would get otherwise.
+      // The nested statement has announced that it needs a new snapshot. This call takes that
+      // snapshot, which the outer statement would get otherwise.
       var _ = context.transaction();
     }
   }
 
+  /** Runs {@code COMMIT} or {@code ROLLBACK} in a procedure, and begins the next transaction. */
   private void endTransaction(boolean isCommit, boolean isChained) {
     if (!canCommit) {
       throw SqlState.INVALID_TRANSACTION_TERMINATION.error("invalid transaction termination");
@@ -319,6 +348,7 @@ final class NestedStatements implements Host {
     }
     Map<String, String> before = new HashMap<>();
     boolean couldCommit = canCommit;
+    // Only a procedure in PL/pgSQL can commit, and only without a role or settings of its own.
     canCommit &=
         definition.isProcedure()
             && !definition.isSql()
@@ -339,6 +369,11 @@ final class NestedStatements implements Host {
     }
   }
 
+  /**
+   * Runs the body of a block with an {@code EXCEPTION} clause. After an error that may be caught,
+   * it undoes the body's writes, settings and locks, and returns the error. Only a volatile
+   * function can write, so only that needs a savepoint.
+   */
   @Override
   public Optional<SqlException> tryWork(boolean isVolatile, Runnable work) {
     Optional<SqlTransaction> transaction =

@@ -13,11 +13,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The plans that the sessions of a node share. A plan lasts as long as a sample, and all plans
- * together take about a thirty-second of the heap. Thread-safe.
+ * The plans that the sessions of a node share; {@code SharedPlans} uses and fills the cache. Plans
+ * are found by the <b>shape</b> of their statement, which is its text without the values of its
+ * literals.
+ *
+ * <p>A plan lasts as long as a sample of a table ({@code Samples.AGE_MAX}), and all plans together
+ * take about a thirty-second of the heap. Thread-safe.
  */
 final class PlanCache {
-  /** A shape whose literals keep choosing other plans is then planned without the cache. */
+  /**
+   * A shape that has this many plans gets no more. Texts that fit none of them are then planned
+   * without the cache.
+   */
   static final int PLANS_PER_SHAPE_MAX = 16;
 
   private static final int PLAN_BYTES_MIN = 4 << 10;
@@ -26,9 +33,9 @@ final class PlanCache {
   /**
    * A statement's shape, with all that its plan depends on besides the schema.
    *
-   * @param caller the groups of its token can give it rights
-   * @param login without access control, the name alone decides its rights
-   * @param session 0, unless the session has temporary tables or uncommitted DDL
+   * @param caller part of the key because the groups in its token can give it rights
+   * @param login the user's name, which alone decides the rights if access control is off
+   * @param session 0, or the session's process id if it has temporary tables or uncommitted DDL
    */
   record Key(
       String shape,
@@ -47,7 +54,10 @@ final class PlanCache {
 
   private final Ticker ticker;
 
-  /** The collector may take the plans, because a view can make the plan of a short text large. */
+  /**
+   * The values are soft, so the garbage collector may drop them. Their weights can be too low,
+   * because a view can make the plan of a short text large.
+   */
   private final Cache<Key, Entry> entries =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
@@ -70,7 +80,10 @@ final class PlanCache {
             .sum();
   }
 
-  /** The plans of a shape, which may have expired. Empty if the shape is new, which it notes. */
+  /**
+   * Returns the plans of a shape, which may have expired. If the shape is new, it returns empty,
+   * and remembers the shape with an empty list of plans.
+   */
   Optional<List<CachedPlan>> find(Key key) {
     Entry known = entries.getIfPresent(key);
     if (known == null) {

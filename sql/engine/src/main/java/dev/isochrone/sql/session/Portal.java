@@ -15,7 +15,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A statement with its parameters, from which a client takes rows. A cursor is a portal, too. */
+/**
+ * A statement with its parameters, from which a client takes rows. A cursor is a portal, too.
+ *
+ * <p>A started portal is first <b>attached</b>: it computes rows from its plan as the client asks
+ * for them, and needs its transaction's snapshot. It becomes <b>detached</b> when its rows end,
+ * when it fails, or when {@code drain} reads the remaining rows ahead, for example before a commit.
+ */
 public final class Portal {
   private static final int PORTAL_BYTES = 4 << 10;
   private static final int PLAN_BYTES_PER_CHARACTER = 20;
@@ -27,7 +33,7 @@ public final class Portal {
   private @Nullable Output output;
   private @Nullable Memory memory;
 
-  /** Comes after the rows of the output. */
+  /** An error that is thrown once the client has taken all rows of the output. */
   private @Nullable SqlException failure;
 
   /** Whether the output no longer reads from a plan. */
@@ -88,7 +94,7 @@ public final class Portal {
     return hasEnded;
   }
 
-  /** An estimate for its plan, rows and pages. */
+  /** Estimates the memory of the portal's plan, rows and scanned pages. */
   long bytes() {
     long characters = prepared.findParsed().map(parsed -> parsed.text().length()).orElse(0);
     return PORTAL_BYTES
@@ -181,7 +187,10 @@ public final class Portal {
     detach(rest.iterator());
   }
 
-  /** Frees its memory, because no statement can use it before a rollback closes it. */
+  /**
+   * Makes a started portal fail from now on, and frees its memory. The transaction has failed, so
+   * no statement can use the portal before a rollback closes it.
+   */
   void abandon() {
     if (isStarted()) {
       abandon(failedEarlier());
@@ -194,7 +203,10 @@ public final class Portal {
     detach(Collections.emptyIterator());
   }
 
-  /** Drops the plan, which keeps a held cursor from using a later transaction. */
+  /**
+   * Replaces the running plan with these remaining rows. Without its plan, a cursor {@code WITH
+   * HOLD} can't use a later transaction.
+   */
   private void detach(Iterator<@Nullable Object[]> rest) {
     output = new Output(rest, requireNonNull(output).tag());
     isDetached = true;

@@ -16,7 +16,8 @@ final class Portals {
   /**
    * An open portal.
    *
-   * @param mark see {@link TransactionBlocks#mark}
+   * @param mark the transaction's {@link TransactionBlocks#mark} when the portal was opened. It
+   * tells which rollbacks close the portal
    * @param isHeld whether it outlives a commit
    * @param bytes the size of its name, text and parameters
    */
@@ -41,7 +42,10 @@ final class Portals {
     return keptBytes;
   }
 
-  /** Counts the open portals. If the budget has no room, it spills their rows, or else throws. */
+  /**
+   * Counts the memory of the open portals against the session's budget. If the budget has no room,
+   * it drains the portals, which spills their rows. It throws if there is still no room.
+   */
   void settle(Budget budget) {
     long before = keptBytes;
     recount();
@@ -52,7 +56,7 @@ final class Portals {
     }
   }
 
-  /** The unnamed portal has no use once it has ended. */
+  /** Closes the unnamed portal if it has returned all rows, and counts the memory again. */
   void endRequest() {
     if (byName.containsKey("") && get("").hasEnded()) {
       close("");
@@ -116,7 +120,10 @@ final class Portals {
     }
   }
 
-  /** Prepares for a commit. */
+  /**
+   * Prepares for a commit: closes all portals except the cursors {@code WITH HOLD}, and drains
+   * those.
+   */
   void keepHeld() {
     closeIf(open -> !open.isHeld());
     drain();
@@ -127,7 +134,10 @@ final class Portals {
     byName.values().forEach(open -> open.portal().drain());
   }
 
-  /** The same before a statement, whose memory then counts the pages again. */
+  /**
+   * Drains the portals before a statement runs. Draining charges scanned pages to each portal's
+   * memory, so this then directs them back to the statement's memory.
+   */
   void drain(Memory ofStatement) {
     if (byName.values().stream().anyMatch(open -> open.portal().isAttached())) {
       drain();
@@ -135,7 +145,7 @@ final class Portals {
     }
   }
 
-  /** The same for those that lock rows. */
+  /** Drains only the portals that may lock rows. */
   void drainLocking() {
     byName.values().stream()
         .map(Open::portal)

@@ -18,16 +18,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed statement with its plan, which follows the schema. The types of its parameters never
- * change, nor do its columns once a client knows them.
+ * A parsed statement with its plan. The plan is replaced when its {@code Basis} changes, for
+ * example after DDL. The types of the parameters never change, nor do the columns once a client
+ * knows them.
  */
 public final class Prepared {
   /**
    * What planning a statement yields.
    *
-   * @param command that of a query or write, also within {@code DECLARE} or {@code COPY}
-   * @param expiry that of the samples on which it rests
-   * @param travel all sessions with this plan share it
+   * @param command the executable plan of a query, write or call, also within {@code DECLARE} or
+   * {@code COPY}
+   * @param expiry when the table samples that the planner has used expire; empty if it has used
+   * none
+   * @param travel whether to run it at the region's leader. All sessions with this plan share it
    */
   record Plan(
       List<Type> parameterTypes,
@@ -49,13 +52,19 @@ public final class Prepared {
   private final String text;
   private Optional<Parsed> parsed;
 
-  /** The values of the literals that its plan has as parameters; the client sees none of those. */
+  /**
+   * The values of the literals that a shared plan has turned into parameters. The client sees none
+   * of those parameters.
+   */
   private Object[] literals = {};
 
   private Plan plan;
   private Basis basis;
 
-  /** What no later plan may change in a column; empty while the columns are free. */
+  /**
+   * Extracts the part of a column that no later plan may change. Empty while the columns may still
+   * change freely.
+   */
   private Optional<Function<ResultColumn, String>> fixedPart = Optional.empty();
 
   Prepared(String text, Optional<Parsed> parsed, Plan plan, Basis basis) {
@@ -106,7 +115,10 @@ public final class Prepared {
     return plan.locks();
   }
 
-  /** Without a command of its own, it may run any other. */
+  /**
+   * Whether it may write or lock rows. A statement without a command, such as {@code DO} or {@code
+   * EXECUTE}, may run any other statement, so it counts as well.
+   */
   boolean mayLockRows() {
     return plan.command().map(Command::isWrite).orElse(true);
   }
@@ -125,7 +137,10 @@ public final class Prepared {
     return plan.travel();
   }
 
-  /** A statement with the same shape and plan, which is planned again by itself. */
+  /**
+   * Creates a statement that shares this plan, for another text of the same shape. Planning the
+   * copy again does not affect this statement.
+   */
   Prepared copy(String ownText, Object[] ownLiterals) {
     Prepared copy = new Prepared(ownText, parsed, plan, basis);
     copy.literals = ownLiterals;
@@ -140,7 +155,11 @@ public final class Prepared {
     return plan.command().orElseThrow();
   }
 
-  /** A plan without a command depends on cursors and other statements, and costs nothing. */
+  /**
+   * Whether the plan can still be used. A plan with columns but no command ({@code FETCH}, {@code
+   * EXECUTE}, {@code SHOW}) never can: its columns may depend on a cursor or another statement, and
+   * planning it costs nothing.
+   */
   boolean isCurrent(Basis now) {
     return basis.equals(now)
         && plan.expiry().filter(TimeLimit::isExpired).isEmpty()
@@ -163,13 +182,17 @@ public final class Prepared {
   }
 
   /**
-   * The same, but types may change. A function converts its results, and takes them by position.
+   * From now on, a plan with other column names is an error, but the types may change. That suits a
+   * function, which converts its results, and takes them by position.
    */
   void fixColumnNames() {
     fixedPart = Optional.of(ResultColumn::name);
   }
 
-  /** The next plan is that of a statement with its literals, and not with parameters for them. */
+  /**
+   * Replaces the plan. The new plan must have the statement's literals as constants, and not as
+   * parameters.
+   */
   void replace(Optional<Parsed> statement, Plan next, Basis now) {
     requireColumns(next.columns());
     parsed = statement;
@@ -178,7 +201,7 @@ public final class Prepared {
     basis = now;
   }
 
-  /** Throws if these columns differ from its own in what is fixed. */
+  /** Throws if these columns differ from the statement's own columns in their fixed part. */
   void requireColumns(Optional<List<ResultColumn>> others) {
     if (fixedPart.filter(part -> !shape(others, part).equals(shape(columns(), part))).isPresent()) {
       // Drivers prepare the statement again if they see this state and routine.

@@ -40,11 +40,15 @@ final class PreparedStatements {
   private static final int STATEMENT_BYTES = 512;
   private static final int COLUMN_BYTES = 64;
 
-  /** A session without room must still be able to roll back, and to free memory. */
+  /**
+   * An unnamed statement up to this length is kept without asking the memory budget. A session
+   * without room must still be able to roll back, and to free memory.
+   */
   private static final int FREE_CHARACTERS_MAX = 1_024;
 
   /**
-   * A statement whose plan the collector may take, because a plan is far larger than its text.
+   * A prepared statement as the session keeps it. The garbage collector may drop the plan, because
+   * a plan is far larger than its text; {@code get} then plans again.
    *
    * @param source the text to parse again
    */
@@ -75,7 +79,10 @@ final class PreparedStatements {
   private long characters;
   private long keptBytes;
 
-  /** What the names that have changed in this request meant before it. */
+  /**
+   * For each name that this request has added or removed, its statement before the request. {@code
+   * undoRequest} restores these, so that the request can run again.
+   */
   private final Map<String, Optional<Kept>> before = new HashMap<>();
 
   PreparedStatements(SessionContext context, Portals portals) {
@@ -108,14 +115,15 @@ final class PreparedStatements {
     Prepared.Basis basis = basis();
     if (!prepared.isCurrent(basis)) {
       List<Type> types = newestOf(prepared.parameterTypes());
-      // A literal takes the type that its column has now.
+      // Parses the original text again if its literals were parameters, so that each literal takes
+      // the type that its column has now.
       Optional<Parsed> parsed =
           prepared.hasLiterals() ? Optional.of(parse(prepared.text())) : prepared.findParsed();
       prepared.replace(parsed, plan(parsed.map(Parsed::statement).orElse(null), types), basis);
     }
   }
 
-  /** An enum may have new labels. */
+  /** Looks types up in the present schema, because an enum may have new labels. */
   private List<Type> newestOf(List<Type> types) {
     return types.stream()
         .map(type -> context.schema().type(type.catalogOid()).orElse(type))
@@ -128,6 +136,8 @@ final class PreparedStatements {
     while (!taken.equals(prepared.locks())) {
       taken = prepared.locks();
       for (NamedLock lock : taken) {
+        // Any stronger mode means that the statement writes or locks rows. If the transaction's DDL
+        // has changed the table, that needs a stronger table lock.
         if (lock.mode() != LockMode.ACCESS_SHARE) {
           context.store().checkWriter((int) lock.name().key());
           if (context.workspace().definitions().isEdited((int) lock.name().key())) {
@@ -142,7 +152,10 @@ final class PreparedStatements {
     }
   }
 
-  /** The type of a parameter; 0 means one to infer. */
+  /**
+   * Returns the parameter type with an OID. The OID 0 gives {@code unknown}, so that the type is
+   * inferred.
+   */
   Type type(int oid) {
     return oid == 0
         ? Types.UNKNOWN
@@ -196,6 +209,7 @@ final class PreparedStatements {
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
     context.engine().activity().onPlan();
     long sampleUses = context.sampleUses();
+    // Drops the lock requests that earlier planning has left behind.
     var _ = context.takeNeededLocks();
     Command command = Commands.plan(context.library(), context, statement, types);
     return new Prepared.Plan(
@@ -210,6 +224,7 @@ final class PreparedStatements {
         Travel.of(command));
   }
 
+  /** The result columns of a statement without a command; empty if it returns no rows. */
   private Optional<List<ResultColumn>> columns(@Nullable Statement statement) {
     return switch (statement) {
       case Control.Show show ->
@@ -290,6 +305,7 @@ final class PreparedStatements {
   void remove(String name) {
     Kept removed = byName.get(name);
     if (removed != null) {
+      // If this request has added the name, there is nothing to undo any more.
       if (!before.remove(name, Optional.empty())) {
         before.putIfAbsent(name, Optional.of(removed));
       }
@@ -305,6 +321,7 @@ final class PreparedStatements {
     before.clear();
   }
 
+  /** Restores the prepared statements as they were before this request. */
   void undoRequest() {
     before.forEach(this::put);
     before.clear();

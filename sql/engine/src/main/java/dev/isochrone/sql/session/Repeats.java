@@ -6,13 +6,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Limits how often and how long one request runs again after it has failed without effect. Each
- * statement keeps one timeout over all runs.
+ * Limits how often and how long one request runs again after it has failed without effect, for
+ * example by a conflict. A request is all that a client sends up to its next {@code Sync}, or one
+ * simple query, and can have several statements. The statement that has failed keeps one {@code
+ * statement_timeout} over all runs.
  */
 final class Repeats {
   private static final int COUNT_MAX = 10;
 
-  /** The store waits for a leader or standby for almost ten seconds. One such wait is enough. */
+  /**
+   * How long a request is repeated after failures that are no conflicts. The store itself waits for
+   * a leader or standby for almost ten seconds, and one such wait is enough.
+   */
   private static final Duration OUTAGE_MAX = Duration.ofSeconds(9);
 
   private final SessionContext context;
@@ -28,15 +33,20 @@ final class Repeats {
   /** What that statement has left of its timeout. */
   private Optional<Duration> timeLeft = Optional.empty();
 
+  /** When the outage began that this request has met; empty if it has met none. */
   private OptionalLong outageNanos = OptionalLong.empty();
 
   Repeats(SessionContext context) {
     this.context = context;
     this.begunNanos = now();
+    // Forgets a failed commit of an earlier request.
     var _ = context.takeFailedCommit();
   }
 
-  /** Starts the timeout for any step of a statement. */
+  /**
+   * Starts the timeout for a step of a statement, such as parsing or executing. The statement that
+   * failed last continues with the time that it had left.
+   */
   void onStep() {
     if (completed == failed && timeLeft.isPresent()) {
       context.resumeTimeout(timeLeft.get());
@@ -49,7 +59,7 @@ final class Repeats {
     completed++;
   }
 
-  /** Whether another run is worth it. */
+  /** Whether another run of the request may succeed after this error, and is within the limits. */
   boolean mayPass(SqlException error) {
     long waitNanos = context.takeFailedCommit().orElse(begunNanos);
     return count < COUNT_MAX
@@ -62,7 +72,8 @@ final class Repeats {
   }
 
   /**
-   * An outage counts from the first commit that it has failed, or else from the request's begin.
+   * Whether the outage has lasted less than {@code OUTAGE_MAX}. It counts from the start of the
+   * first commit that it has made fail, or else from the start of the request.
    */
   private boolean isOutageShort(long waitNanos) {
     outageNanos = OptionalLong.of(outageNanos.orElse(waitNanos));

@@ -36,7 +36,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a statement of any kind, up to its first row. */
+/**
+ * Runs a session's statement of any kind, up to its first row. Queries and writes run their plan,
+ * here or at another node ({@code Forwarding}). DDL goes to {@code Definitions}, and is audited.
+ * Control statements, such as {@code BEGIN}, {@code SET}, {@code FETCH} and {@code PREPARE}, act on
+ * the parts of the session.
+ */
 record Runner(
     SessionContext context,
     Client client,
@@ -45,7 +50,10 @@ record Runner(
     PreparedStatements statements,
     Portals portals) {
 
-  /** It computes at most {@code rowsMax} rows of a query before the client takes them. */
+  /**
+   * Starts a statement. It computes at most {@code rowsMax} rows of a query before the client takes
+   * them.
+   */
   Output start(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
     statements.refresh(prepared);
@@ -79,6 +87,7 @@ record Runner(
         : output;
   }
 
+  /** Runs a query or write. */
   private Output run(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     Command command = prepared.command();
     if (command.isWrite()) {
@@ -88,6 +97,7 @@ record Runner(
               : "a statement that writes or locks rows");
     }
     boolean nestsWrites = command.callEffect() == CallSite.Effect.WRITE;
+    // A statement whose functions may write does not count as alone in its transaction.
     if (nestsWrites) {
       transactions.onStatement(/* isLast= */ false);
     }
@@ -107,6 +117,10 @@ record Runner(
     return output;
   }
 
+  /**
+   * Runs a query or write at this node. With READ COMMITTED, a conflict starts it again, with fresh
+   * memory, a current plan and that plan's table locks.
+   */
   private Result runHere(Prepared prepared, @Nullable Object[] parameters, long rowsMax) {
     Command command = prepared.command();
     Memory memory = context.memory();
@@ -114,7 +128,8 @@ record Runner(
         () ->
             EarlyRows.of(
                 prepared.command().run(context, parameters),
-                // A point read runs to its end, so that it needs no pin.
+                // A read of rows by their keys runs to its end, so that it need not pin its
+                // snapshot.
                 prepared.isOneRead() ? Long.MAX_VALUE : rowsMax,
                 command.isWrite(),
                 transactions::pinSnapshot,
@@ -127,6 +142,10 @@ record Runner(
         });
   }
 
+  /**
+   * Records the statement's footprint (which columns it compares and writes) for the advice on
+   * localities.
+   */
   private void observe(Prepared prepared, @Nullable Object[] parameters) {
     Command command = prepared.command();
     if (Footprints.canAsk(command, transactions.hasUsedStore())) {
@@ -173,6 +192,7 @@ record Runner(
       }
       throw e;
     }
+    // The outcome of transactional DDL is recorded when its transaction ends.
     if (context.workspace().needsStages() || (writesOnlyRows && transactions.hasBegun())) {
       context.workspace().commands().add(detail);
     } else if (!isTransactional) {
@@ -204,6 +224,7 @@ record Runner(
     long version = context.store().tables().version();
     String tag =
         Definitions.run(context.library(), context, definition, transactions::commitRowsIfAlone);
+    // This DDL has taken effect at once, so a later rollback must warn that it stays.
     if (!(definition instanceof Definition.Truncate)
         && context.store().tables().version() != version) {
       transactions.onDefinition(tag);
@@ -211,6 +232,7 @@ record Runner(
     return tag;
   }
 
+  /** Locks the tables that the query of {@code CREATE TABLE AS} or of a materialized view reads. */
   private void lockSources(Definition.CreateTableAs create) {
     if (!create.hasData()) {
       return;
@@ -332,7 +354,11 @@ record Runner(
     return rows;
   }
 
-  /** Runs the remaining statements, and returns the tag. */
+  /**
+   * Runs {@code PREPARE}, {@code DEALLOCATE}, {@code CLOSE}, {@code DISCARD}, ignored statements,
+   * and maintenance such as {@code VACUUM}, and returns the tag. Maintenance only checks its names,
+   * and drops the node's samples and cached plans.
+   */
   private String keepHouse(Control control) {
     Resolver resolver = new Resolver(context.library(), context);
     if (control instanceof Control.Prepare prepare) {
@@ -354,6 +380,7 @@ record Runner(
       deallocate.name().ifPresentOrElse(statements::remove, statements::removeNamed);
       return deallocate.name().isPresent() ? "DEALLOCATE" : "DEALLOCATE ALL";
     } else if (control instanceof Control.Close close) {
+      // Throws if the cursor does not exist.
       close.cursor().ifPresent(portals::get);
       close.cursor().ifPresentOrElse(portals::close, () -> portals.closeSince(0));
       return close.cursor().isPresent() ? "CLOSE CURSOR" : "CLOSE CURSOR ALL";
@@ -428,7 +455,7 @@ record Runner(
     Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
-    // The first row fixes the snapshot.
+    // Computes the first row now, because that fixes the cursor's snapshot.
     cursor.start(context.renewMemory(), () -> run(prepared, parameters, 1));
     try {
       portals.add(

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The samples of a node's tables. A sample is taken when a plan needs it, and expires soon. It
- * stays in this node's memory, because the directory reaches all regions. Thread-safe.
+ * Caches samples of the rows of tables, on which the planner estimates conditions. A sample is
+ * taken when a plan needs it, and expires soon. It stays in this node's memory: the directory
+ * reaches all regions, and so must hold no values of rows. Thread-safe.
  */
 final class Samples {
-  /** A plan that has used a sample lasts as long. */
+  /** How long a sample lasts. A plan that has used a sample lasts as long. */
   static final Duration AGE_MAX = Duration.ofSeconds(10);
 
   private static final int ROWS_MAX = 2_000;
@@ -48,7 +49,10 @@ final class Samples {
     this.ticker = ticker;
   }
 
-  /** A plan could betray the sampled values, so only a caller who may read all rows gets them. */
+  /**
+   * Returns a table's sample; empty if this region has no copy of the table. Only a caller who may
+   * read all rows gets a sample, because a plan could reveal the sampled values.
+   */
   Optional<Sample> of(Table table, Store store) {
     if (!store.hasCopy(table.spec()) || !store.canRead(table.spec())) {
       return Optional.empty();
@@ -64,7 +68,10 @@ final class Samples {
     return entry.sample();
   }
 
-  /** Rows of subjects must not outlive their erasure, so only their number is kept. */
+  /**
+   * Decodes sampled rows, and estimates the table's size. For a table with subjects it keeps only
+   * the size, because their rows must not outlive an erasure.
+   */
   private static Sample decode(Table table, Store.FirstRows first, Store store) {
     return new Sample(
         store.hasSubjects(table.spec())

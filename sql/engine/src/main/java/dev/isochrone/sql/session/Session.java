@@ -39,12 +39,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's statements, in the steps of PostgreSQL's extended protocol. A request begins with
- * {@link #beginRequest}, and ends with {@link #sync}, or with {@link #fail} after any call has
- * thrown. Only {@link #interrupt} may come from another thread.
+ * One client's SQL session. Its methods are the steps of PostgreSQL's extended protocol: {@code
+ * prepare} parses and plans a statement, {@code bind} gives it parameters and opens a {@code
+ * Portal}, and {@code execute} runs the portal. For a simple query, {@code split} replaces the
+ * first two steps.
+ *
+ * <p>A <b>request</b> is all that the client sends before it waits for {@code ReadyForQuery}. It
+ * begins with {@link #beginRequest}, and ends with {@link #sync}, or with {@link #fail} after any
+ * call has thrown. After a conflict, {@code prepareRepeat} may allow the whole request to run
+ * again. Only {@link #interrupt} may come from another thread.
  */
 public final class Session implements AutoCloseable {
-  /** A lock that is free takes less, and is not worth a second update of the statistics. */
+  /**
+   * Taking table locks before a statement runs counts in the statistics only beyond this time. A
+   * free lock takes less, and is not worth a second update of the statistics.
+   */
   private static final long COUNTED_WAIT_NANOS_MIN = 1_000_000;
 
   private final Client client;
@@ -62,9 +71,10 @@ public final class Session implements AutoCloseable {
   private boolean isRepeatable;
 
   private Repeats repeats;
+  /** The state of the session's locks at the start of the request, to which a repeat returns. */
   private long lockMark;
 
-  /** The tables from which the budget has its limits. */
+  /** The version of the tables from which the budget last read its limits. */
   private @Nullable StoredTables limitedBy;
 
   /**
@@ -125,7 +135,10 @@ public final class Session implements AutoCloseable {
     return transactions.store();
   }
 
-  /** Counts the session as a connection, or throws if its role or database has too many. */
+  /**
+   * Counts the session as a connection, or throws if its role or database has too many. A superuser
+   * is counted, but never refused.
+   */
   public void countConnection() {
     if (isSuperuser()) {
       context.budget().add(Limit.CONNECTIONS, 1);
@@ -138,6 +151,10 @@ public final class Session implements AutoCloseable {
     return context.authority().actor(context.authority().roles().login()).isSuperuser();
   }
 
+  /**
+   * Gives the budget the present limits of the session's role and database, if the tables have
+   * changed.
+   */
   @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
   private void obeyLimits() {
     StoredTables tables = context.store().tables();
@@ -226,7 +243,8 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) {
       statements.remove(name);
     }
-    // A named statement is planned once anyway, so it keeps its literals.
+    // Only an unnamed statement has its literals turned into parameters for a shared plan. A named
+    // statement is planned once anyway.
     Optional<Literals> literals =
         name.isEmpty() && parameterOids.isEmpty() ? plans.literalsOf(text) : Optional.empty();
     Prepared prepared = prepare(literals.orElseGet(() -> Literals.none(text)), parameterOids);
@@ -318,7 +336,10 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Parses a simple query. Each element plans one statement; call it when its turn has come. */
+  /**
+   * Parses a simple query, which may have several statements. Each supplier plans one statement,
+   * and opens its portal; call it only after the statements before it have run.
+   */
   public List<Supplier<Portal>> split(String text) {
     Optional<Literals> literals = plans.literalsOf(text);
     if (literals.isPresent()) {
@@ -332,6 +353,7 @@ public final class Session implements AutoCloseable {
     return statements.plan(text, Optional.of(parsed), List.of());
   }
 
+  /** Plans one statement of a simple query, and opens it as the unnamed portal. */
   private Portal open(Supplier<Prepared> planner) {
     portals.close("");
     Prepared prepared = planner.get();
@@ -380,6 +402,8 @@ public final class Session implements AutoCloseable {
     }
     OptionalLong rows = OptionalLong.empty();
     try {
+      // Waits if the role or database is at its limit of running statements. Ending a transaction
+      // never waits, nor does a session whose locks the running statements may be waiting for.
       if (context.budget().limitsStatements()
           && !isExit(parsed.statement())
           && !context.mayBeAwaited()
@@ -407,6 +431,9 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  /**
+   * The row count at the end of a command tag, such as 3 for {@code INSERT 0 3}; 0 if it has none.
+   */
   static long rowsOf(String tag) {
     return requireNonNullElse(Longs.tryParse(tag.substring(tag.lastIndexOf(' ') + 1)), 0L);
   }
@@ -441,6 +468,10 @@ public final class Session implements AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Whether a rollback undoes all effects of a statement, so that its request can run again. That
+   * holds for queries, writes, transactional DDL, and a few control statements.
+   */
   private boolean isUndoneByRollback(Statement statement) {
     return statement instanceof Control
         ? statement instanceof Control.Set
@@ -452,7 +483,10 @@ public final class Session implements AutoCloseable {
             || Definitions.isTransactional(context.library(), context, definition);
   }
 
-  /** Begins any step of a statement. */
+  /**
+   * Begins any step of a statement: opens an implicit transaction, and starts the timeout. In a
+   * failed transaction it refuses all statements except those that end the failure.
+   */
   private void enter(Optional<Statement> statement) {
     transactions.ensureBegun();
     repeats.onStep();
@@ -465,6 +499,10 @@ public final class Session implements AutoCloseable {
     context.checkCancelled();
   }
 
+  /**
+   * Whether a statement ends the transaction or returns to a savepoint, and so is allowed in a
+   * failed one.
+   */
   private static boolean isExit(Statement statement) {
     return statement instanceof Control.Commit
         || statement instanceof Control.Rollback

@@ -57,7 +57,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
+/**
+ * The {@code Context} of a session: what planning and execution can reach, such as the store,
+ * schema, settings, locks and memory. It also tracks the running statement's timeout and
+ * cancellation.
+ *
+ * <p>Work without a client's session uses this class, too, for example a statement that another
+ * node has forwarded. Such a context has no {@code Runner}. Only {@link #interrupt} may come from
+ * another thread.
+ */
 class SessionContext implements Context {
 
   private static final Duration FUNCTION_RUN_MAX = Duration.ofSeconds(10);
@@ -69,6 +77,7 @@ class SessionContext implements Context {
   private final SessionActivity activity;
   private final Supplier<SqlTransaction> transaction;
   private final BiConsumer<SqlException, Boolean> notices;
+  /** The result of {@code currval}, by the OIDs of sequences. */
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final Multiset<Integer> sequenceUses = HashMultiset.create();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
@@ -78,8 +87,16 @@ class SessionContext implements Context {
   private final Workspace workspace;
   private final Authority authority;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
+  /**
+   * Sequence values that were drawn ahead for a forwarded statement, by the OIDs of their
+   * sequences.
+   */
   private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
   private final Set<Command> nestedCommands = Sets.newIdentityHashSet();
+  /**
+   * Is told when a search for the statement's rows points to another region; see {@code
+   * Forwarding}.
+   */
   private Consumer<Region> homeListener = home -> {};
   private boolean hasRunElsewhere;
   private boolean isAlone;
@@ -89,7 +106,7 @@ class SessionContext implements Context {
   private Optional<Runner> runner = Optional.empty();
   private @Nullable NestedStatements nested;
 
-  /** A function without a session can't be cancelled. */
+  /** Limits the time of a function that runs without a session, because no client can cancel it. */
   private Supplier<TimeLimit> functionLimit =
       () -> TimeLimit.in(FUNCTION_RUN_MAX, engine().ticker());
 
@@ -105,6 +122,7 @@ class SessionContext implements Context {
    * Creates a context.
    *
    * @param scope chooses the database in the cluster's schema
+   * @param pid the session's process id; 0 for work without a session
    * @param notices gets each notice, and whether it is a warning
    */
   SessionContext(
@@ -152,7 +170,10 @@ class SessionContext implements Context {
             this::interrupt);
   }
 
-  /** It bypasses {@link #activity}, which a forwarded statement must not use. */
+  /**
+   * Counts the end of a transaction. It uses the field and not {@link #activity}, because that
+   * method throws for a forwarded statement.
+   */
   void onTransactionEnd(boolean isCommitted) {
     activity.onTransactionEnd(isCommitted);
   }
@@ -211,7 +232,10 @@ class SessionContext implements Context {
     return template;
   }
 
-  /** Runs work whose plans have this template, or none. */
+  /**
+   * Runs work that plans with this {@code Template}, or without one. A template records what a
+   * shared plan assumes about the literals that it has as parameters.
+   */
   <T> T planning(Optional<Template> own, Supplier<T> work) {
     Optional<Template> outer = template;
     template = own;
@@ -256,7 +280,10 @@ class SessionContext implements Context {
     return true;
   }
 
-  /** Runs a commit in the middle of a statement. */
+  /**
+   * Runs a commit in the middle of a statement, as in a procedure, and then restores the
+   * statement's deadline, which a commit clears.
+   */
   void keepTimeout(Runnable commit) {
     OptionalLong deadline = deadlineNanos;
     commit.run();
@@ -293,7 +320,9 @@ class SessionContext implements Context {
     deadlineNanos = OptionalLong.of(engine.ticker().nanos() + left.toNanos());
   }
 
-  /** When the last commit of this session began, if it has failed. Later calls get nothing. */
+  /**
+   * Returns when the session's last commit began, if that commit has failed, and forgets the time.
+   */
   OptionalLong takeFailedCommit() {
     OptionalLong began = failedCommitNanos;
     failedCommitNanos = OptionalLong.empty();
@@ -309,8 +338,9 @@ class SessionContext implements Context {
   }
 
   /**
-   * Runs a commit, and passes it the check of the timeout. Nothing times out after a commit, but
-   * the deadline returns if that fails, because the request may run again.
+   * Runs a commit, and passes it a check of the statement's timeout. It clears the deadline, so
+   * that nothing times out after a successful commit. A failed commit restores the deadline,
+   * because the request may run again.
    */
   void commit(Consumer<Runnable> commit) {
     OptionalLong deadline = deadlineNanos;
@@ -325,7 +355,10 @@ class SessionContext implements Context {
     }
   }
 
-  /** Keeps a transaction that has committed elsewhere from seeming to fail. */
+  /**
+   * Notes that another node has run and committed the statement. From then on timeouts and
+   * interruptions are ignored, so that the committed transaction does not seem to fail.
+   */
   void onRunElsewhere() {
     hasRunElsewhere = true;
     deadlineNanos = OptionalLong.empty();
@@ -346,10 +379,15 @@ class SessionContext implements Context {
     }
   }
 
+  /** Whether an interruption ends the whole session. Only a cancel does not. */
   private static boolean isFinal(@Nullable SqlException reason) {
     return reason != null && reason.state() != SqlState.QUERY_CANCELED;
   }
 
+  /**
+   * Throws if the statement is cancelled or has timed out. A long statement may also pause here, to
+   * give the processor to short ones.
+   */
   @Override
   public void checkCancelled() {
     checkInterrupted();
@@ -359,8 +397,8 @@ class SessionContext implements Context {
   }
 
   /**
-   * Whether it holds locks for which ordinary statements wait. Such a session must not wait for
-   * them in turn.
+   * Whether the session holds locks for which other sessions' statements may be waiting. Such a
+   * session must not pause for those statements in turn.
    */
   boolean mayBeAwaited() {
     return workspace.needsStages()
@@ -406,6 +444,10 @@ class SessionContext implements Context {
     return transaction.get();
   }
 
+  /**
+   * The schemas to search. As in PostgreSQL, the temporary schema comes first, unless the setting
+   * gives it a place.
+   */
   @Override
   public List<String> searchPath() {
     List<String> explicit = explicitSearchPath();
@@ -532,7 +574,8 @@ class SessionContext implements Context {
   @Override
   public Optional<Sample> sample(Table table) {
     sampleUses++;
-    // A sample goes by the stored name, which may be another table's.
+    // The store samples a table by its stored name. If this transaction has created, replaced or
+    // renamed the table, the rows under that name may be another table's.
     boolean isStored =
         !workspace.hasAllRows(table.spec())
             && workspace.definitions().stored(table.spec()).name().equals(table.spec().name());
@@ -555,7 +598,7 @@ class SessionContext implements Context {
     return memory;
   }
 
-  /** Gives a statement that starts its own memory, and its own count of sequence values. */
+  /** Creates the memory for a statement that starts, and resets its count of sequence values. */
   Memory renewMemory() {
     sequenceUses.clear();
     if (nested != null) {
@@ -581,7 +624,10 @@ class SessionContext implements Context {
     return transactionStart;
   }
 
-  /** How often the session has asked for the start of its transaction. */
+  /**
+   * How often the session has asked for the start of its transaction. If planning raises this
+   * count, the plan may contain that time, and must not be shared.
+   */
   long clockUses() {
     return clockUses;
   }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionDatabase {
   private final String name;
   private final Database database;
+  /** The last schema in which the name still meant this database. */
   private @Nullable Schema checked;
 
   /** Throws if the session may not connect. */
@@ -58,8 +59,9 @@ final class SessionDatabase {
   }
 
   /**
-   * The session's part of the cluster's schema. It ends the session if its name has got another
-   * meaning.
+   * Returns this database's part of the cluster's schema. It ends the session if the name with
+   * which it connected now means another database, after a {@code DROP DATABASE} or {@code CREATE
+   * DATABASE}.
    */
   Schema partOf(Schema all) {
     if (!all.equals(checked)

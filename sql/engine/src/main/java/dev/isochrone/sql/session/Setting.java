@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A setting that exists. It accepts only the values that the engine honors.
+ * The definition of a setting of {@code SET} and {@code SHOW}; {@code ALL} lists them. A setting
+ * accepts only the values that the engine honors.
  *
  * @param normalize returns a value as {@code SHOW} prints it, or throws
  */
@@ -40,7 +41,10 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   static final String UNKNOWN_DATABASE = "isochrone.unknown_database";
   static final String WRITE_CONCERN = "isochrone.write_concern";
 
-  /** These last for one transaction, and begin with the value of their {@code default_} setting. */
+  /**
+   * The modes of a transaction. They last for one transaction, and begin with the value of their
+   * {@code default_} setting.
+   */
   static final Set<String> MODES = Set.of(ISOLATION, READ_ONLY, DEFERRABLE);
 
   /** The server reports these settings at the login, and after each change. */
@@ -191,7 +195,10 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
         });
   }
 
-  /** PostgreSQL has further values for it. */
+  /**
+   * A setting that can be set only to its default. PostgreSQL has further values for it, which are
+   * not supported.
+   */
   private static Setting only(String name, String only) {
     boolean isFlag = only.equals("on") || only.equals("off");
     return new Setting(
@@ -205,6 +212,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
         });
   }
 
+  /** A setting that can be shown, but never set. */
   private static Setting fixed(String name, String value) {
     return new Setting(
         name,

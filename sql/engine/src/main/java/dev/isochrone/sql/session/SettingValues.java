@@ -34,6 +34,7 @@ final class SettingValues {
   private static final Pattern INTERVAL = Pattern.compile("(?i)interval\\s*'([^']*)'");
   private static final Pattern DURATION =
       Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
+  /** The next name of a comma-separated list: in double quotes (group 1), or bare (group 2). */
   private static final Pattern LISTED_NAME =
       Pattern.compile(
           "\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"|([^\\s,\"][^\\s,]*+))\\s*+(?:,(?!\\s*$)|$)");
@@ -87,7 +88,7 @@ final class SettingValues {
     };
   }
 
-  /** Every commit is durable, which keeps the promises of the weaker levels, too. */
+  /** Accepts the weaker levels, too. Every commit is durable, which keeps their promises. */
   static String synchronousCommit(String value) {
     String level = Ascii.toLowerCase(value);
     return switch (level) {
@@ -126,7 +127,10 @@ final class SettingValues {
     return Ascii.equalsIgnoreCase(zone.getId(), value) ? zone.getId() : value;
   }
 
-  /** POSIX counts to the west. */
+  /**
+   * Writes an offset as a POSIX time zone, such as {@code <+02>-02}. POSIX counts offsets to the
+   * west, so the sign is inverted.
+   */
   private static String posixZone(long secondsEast) {
     String east = Zones.offset(secondsEast).getId().replace("Z", "+00").replaceFirst(":00$", "");
     return "<" + east + ">" + (east.startsWith("+") ? "-" : "+") + east.substring(1);
@@ -155,6 +159,7 @@ final class SettingValues {
     return names;
   }
 
+  /** Prints a duration in the largest unit that divides it: {@code 120000} becomes {@code 2min}. */
   static String timeout(String value) {
     long millis = duration(value).toMillis();
     return UNIT_MILLIS.stream()
@@ -188,7 +193,10 @@ final class SettingValues {
     return kilobytes % 1_024 == 0 ? kilobytes / 1_024 + "MB" : kilobytes + "kB";
   }
 
-  /** More than a statement can get counts as the maximum. */
+  /**
+   * Parses a value of {@code work_mem}, whose default unit is kB. A value above a statement's
+   * maximum counts as that maximum.
+   */
   static long workBytes(String value) {
     Matcher form = SIZE.matcher(value);
     long bytes =

@@ -32,7 +32,14 @@ import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
-/** The settings of one session. A change ends with its transaction, unless that commits. */
+/**
+ * The settings of one session, as {@code SET}, {@code RESET} and {@code SHOW} see them. Settings
+ * are transactional: a rollback undoes a {@code SET}, and a {@code SET LOCAL} ends with its
+ * transaction in any case.
+ *
+ * <p>All values are in an immutable {@code Snapshot}, which each change replaces. So a savepoint
+ * only has to keep a snapshot, and a rollback to {@code restore} it.
+ */
 final class Settings {
   /** Applications may invent settings with a dot in their names. */
   private static final Pattern CUSTOM_NAME =
@@ -40,7 +47,10 @@ final class Settings {
 
   private static final String SUPERUSER = "is_superuser";
 
-  /** These don't travel with a statement. Nodes of 0.4.0 would refuse the second. */
+  /**
+   * The settings that are not sent with a forwarded statement. Nodes of 0.4.0 would refuse {@code
+   * plan_cache_mode}.
+   */
   private static final Set<String> STAYING =
       Set.of(SUPERUSER, SharedPlans.MODE, Setting.PARTIAL_COMMITS);
 
@@ -49,11 +59,11 @@ final class Settings {
   private static final int CHARACTERS_MAX = 16 << 10;
 
   /**
-   * The settings at one moment, by their names in lower case. The others are parsed from {@code
-   * current}.
+   * The settings at one moment. The maps have the values that were set, by their names in lower
+   * case. The other components are parsed from {@code current}.
    *
-   * @param committed those that differ from the defaults after a commit
-   * @param current the same with the local ones
+   * @param committed the values that stay if the transaction commits
+   * @param current the values in force, including those of {@code SET LOCAL}
    */
   record Snapshot(
       Map<String, String> committed,
@@ -67,22 +77,32 @@ final class Settings {
       SqlTransaction.Reach reach) {}
 
   private final String user;
+  /**
+   * The values to which {@code RESET} returns: those of the connection, its role and its database.
+   */
   private final Map<String, String> initial = new HashMap<>();
   private final Map<String, String> reported = new HashMap<>();
+  /** The names that can't change any more in this transaction; see {@code freeze}. */
   private final List<Set<String>> frozen = new ArrayList<>();
 
-  /** As in PostgreSQL, a custom setting remains, empty, after its value has ended. */
+  /**
+   * The names of the custom settings. As in PostgreSQL, such a setting remains, with an empty
+   * value, after a rollback or {@code RESET}.
+   */
   private final Set<String> custom = new HashSet<>();
 
   /** The results of {@link #find} since the last change. Each statement asks for several. */
   private final Map<String, Optional<String>> found = new HashMap<>();
 
   private BiPredicate<String, String> roleCheck = (name, value) -> false;
+  /** Reserves more bytes in the session's memory budget, or throws. */
   private LongConsumer keep = bytes -> {};
   private long bytes;
   private long customBytes;
   private Snapshot now;
+  /** The settings at the start of the transaction, which a rollback restores. */
   private Snapshot atBegin;
+  /** Whether a value may have changed since the last {@code report} to the client. */
   private boolean hasChanged = true;
   private boolean hasUncommitted;
   private boolean areWritesForbidden;
@@ -116,13 +136,15 @@ final class Settings {
   }
 
   /**
-   * Adds the settings of the user's role and of the database to those of the client, and checks the
-   * first role.
+   * Adds the stored settings of the user's role and of the database to those that the client has
+   * sent. The client's values win, and then the role's. It also checks that the user may take the
+   * initial {@code role}.
    */
   void logIn(Map<String, String> ofRole, Map<String, String> ofDatabase) {
     ofRole.forEach(initial::putIfAbsent);
     ofDatabase.forEach(initial::putIfAbsent);
     initial.keySet().removeIf(name -> Limit.named(name).isPresent());
+    // Only the database can give this setting a value.
     initial.compute(Database.SURVIVE, (key, ignored) -> ofDatabase.get(key));
     initial.put(
         SUPERUSER, roleCheck.test(Authority.ROLE, valueIn(initial, Authority.ROLE)) ? "on" : "off");
@@ -240,6 +262,7 @@ final class Settings {
     } else if (key.equals("datestyle")) {
       value = styles().withDateStyle(text).dateStyle();
     }
+    // A transaction may become read-only even after its modes are frozen.
     boolean restricts = key.equals(Setting.READ_ONLY) && value.equals("on");
     if (Iterables.any(frozen, names -> names.contains(key))
         && !restricts
@@ -254,6 +277,7 @@ final class Settings {
       custom.add(key);
       customBytes += ENTRY_BYTES + key.length();
     }
+    // A new session user also resets the role. A new role is assigned below.
     if (key.equals(Authority.ROLE) || key.equals(Authority.SESSION_USER)) {
       assign(SUPERUSER, roleCheck.test(key, value) ? "on" : "off", isLocal);
       assign(Authority.ROLE, Authority.NO_ROLE, isLocal);
@@ -273,7 +297,8 @@ final class Settings {
     Setting setting = Setting.ALL.get(key(name));
     set(name, initial.getOrDefault(key(name), setting == null ? "" : setting.initial()), isLocal);
     if (key(name).equals(Setting.CONSISTENCY) && !initial.containsKey(key(name))) {
-      // Without a value, the levels of the tables count again.
+      // Removes the value instead of keeping the default, so that the default read levels of tables
+      // apply again.
       restore(
           snapshotOf(
               isLocal ? now.committed() : without(now.committed(), key(name)),
@@ -281,7 +306,7 @@ final class Settings {
     }
   }
 
-  /** Keeps the modes of the transaction, and the roles. */
+  /** Runs {@code RESET ALL}, which keeps the modes of the transaction, and the roles. */
   void resetAll() {
     Map<String, String> current = new HashMap<>(now.current());
     current.keySet().retainAll(Setting.MODES);
@@ -305,8 +330,8 @@ final class Settings {
   }
 
   /**
-   * The settings for a forwarded statement. Custom ones can hold user data, so only those travel
-   * that it names.
+   * The settings to send with a forwarded statement. Custom settings can hold user data, so they
+   * are sent only if the text names them.
    */
   Map<String, String> toForward(String text) {
     return with(
@@ -317,7 +342,11 @@ final class Settings {
         get(Setting.READ_ONLY));
   }
 
-  /** Keeps statements in this region and within these times. The texts of the settings stay. */
+  /**
+   * Prepares the settings of a forwarded statement: keeps it in this region, and caps its statement
+   * and lock timeouts. Only the parsed values change, so {@code current_setting} still shows the
+   * session's values.
+   */
   void confine(Duration runMax, Duration lockWaitMax) {
     now =
         new Snapshot(
@@ -383,6 +412,10 @@ final class Settings {
     }
   }
 
+  /**
+   * Checks that a session may give a setting this value, and returns the value as {@code SHOW}
+   * prints it.
+   */
   static String check(String key, String value) {
     Setting setting = Setting.ALL.get(key);
     if (key.length() + value.length() > CHARACTERS_MAX) {

@@ -21,8 +21,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Gives a session the plans of its node's {@link PlanCache}. A text must mean what it would mean if
- * it were new.
+ * Gives a session the plans of its node's {@link PlanCache}. Texts that differ only in their
+ * literals have the same <b>shape</b>, and can share a plan that has parameters in place of those
+ * literals. With a cached plan, a text must mean exactly what it would mean if it were planned
+ * anew.
  *
  * <pre>
  *   use of a shape  the statement runs with  the cache gets
@@ -32,9 +34,9 @@ import java.util.function.Supplier;
  * </pre>
  *
  * <p>For example, {@code WHERE state = 'new' AND id = 7 LIMIT 21} is cached as {@code WHERE state =
- * $1 AND id = $2 LIMIT 21}. If a partial index names the state, the planner pins {@code 'new'}, and
- * each state gets a plan. If the order of a join depends on it, rare and common states get
- * different plans.
+ * $1 AND id = $2 LIMIT 21}. If a partial index names the state, the planner <b>pins</b> {@code
+ * 'new'}: it stays a literal, and each state gets its own plan. If the order of a join depends on
+ * the state, rare and common states get different plans.
  */
 record SharedPlans(SessionContext context, PreparedStatements statements, int pid) {
   static final String MODE = "plan_cache_mode";
@@ -67,6 +69,7 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
         Optional<Prepared> found =
             plan.prepared().isCurrent(basis) ? plan.use(literals, context) : Optional.empty();
         if (found.isPresent()) {
+          // Planning checks privileges, so a cached plan must repeat those checks.
           context.authority().repeat(plan.checks());
           return found.get();
         }
@@ -79,7 +82,8 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
     long clockUses = context.clockUses();
     CachedPlan exact = plan(literals, new TreeSet<>(), List::of, planner);
     Statement statement = exact.prepared().statement().orElse(null);
-    // A literal such as 'now' has become a constant if planning has read the clock.
+    // If planning has read the clock, a literal such as 'now' has become a constant, and the plan
+    // can't be shared.
     if ((statement instanceof Query || statement instanceof Write)
         && context.clockUses() == clockUses) {
       cache.add(key, kept, generalize(exact, literals.findReplaceable()));
@@ -87,6 +91,10 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
     return exact.prepared().copy(literals.text(), new Object[0]);
   }
 
+  /**
+   * The key for the cache. A schema with temporary tables or uncommitted DDL has a negative
+   * version, and plans for it belong to this session alone.
+   */
   private PlanCache.Key keyOf(String shape, List<Integer> parameterOids, Prepared.Basis basis) {
     return new PlanCache.Key(
         shape,
@@ -102,6 +110,7 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
         Costs.avoidsScans(context));
   }
 
+  /** Runs a planner, and records its checks of privileges for later users of the plan. */
   private CachedPlan plan(
       Literals literals,
       SortedSet<Integer> replaced,
@@ -114,7 +123,12 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
             new CachedPlan(planner.get(), literals, replaced, assumptions.get(), checks, expiry));
   }
 
-  /** Plans a statement again, with parameters for as many of these literals as allow that. */
+  /**
+   * Plans a statement again, with parameters for as many literals as possible. If some must stay
+   * literals, it plans once more without replacing those.
+   *
+   * @param numbers the positions of the literals to replace, among all literals of the text
+   */
   private CachedPlan generalize(CachedPlan exact, SortedSet<Integer> numbers) {
     if (numbers.isEmpty()) {
       return exact;
@@ -134,7 +148,8 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
     SortedSet<Integer> free = new TreeSet<>();
     int parameter = 0;
     for (int number : numbers) {
-      // The fields of an interval's type, which a parameter lacks, say how to read its literal.
+      // An interval stays a literal. The fields of its type, such as DAY, say how to read the
+      // literal, and a parameter lacks them.
       Type type = general.prepared().parameterTypes().get(parameter);
       if (!template.isPinned(parameter++) && !type.contains(part -> part.is(Types.INTERVAL))) {
         free.add(number);

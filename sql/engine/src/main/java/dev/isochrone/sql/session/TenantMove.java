@@ -11,9 +11,15 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 
-/** Moves a tenant with the statement that an operator would send. */
+/**
+ * Moves a tenant to the region of its users, with the {@code UPDATE} of its home column that an
+ * operator would send.
+ */
 public record TenantMove(Tenant tenant, Region to) {
-  /** Blocks. Writers wait for the move, so its time is limited. */
+  /**
+   * Runs the move in a session of its own, and blocks until it ends. Its time is limited, because
+   * the tenant's writers wait for it.
+   */
   public void run(Store store, Engine engine, int pid) {
     Table table = tenant.table();
     String database = engine.schemaOf(store.tables()).around(table.spec().name()).database().name();

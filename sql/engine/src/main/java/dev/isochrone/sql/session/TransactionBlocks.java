@@ -31,8 +31,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of a session, one after the other. The store's transaction begins with its first
- * use, so statements without tables cost nothing.
+ * The transactions of a session, one after the other: it runs {@code BEGIN}, {@code COMMIT}, {@code
+ * ROLLBACK} and savepoints. A <b>block</b> is a transaction that {@code BEGIN} has opened. Outside
+ * a block, the statements of one request form an <b>implicit</b> transaction.
+ *
+ * <p>The {@code SqlTransaction} that reads and writes rows begins only with its first use, so
+ * statements without tables cost nothing. Before a statement runs, the session <b>announces</b> it
+ * with {@code onStatement} and {@code onQuery}. From that, {@code store} chooses the read level,
+ * and knows when a new snapshot is due.
+ *
+ * <p>The table gives the next state for each event:
  *
  * <pre>
  * state     statement  BEGIN    COMMIT, ROLLBACK  ROLLBACK TO  error   end of the request
@@ -43,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TransactionBlocks {
+  /** A time of the hybrid clock as text: milliseconds, a dot, and the logical counter. */
   private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
   private static final int SAVEPOINT_BYTES = 512;
   private static final Set<String> STORE_SETTINGS =
@@ -55,7 +64,11 @@ final class TransactionBlocks {
     FAILED
   }
 
-  /** {@code bytes} is an estimate for this savepoint and all earlier ones. */
+  /**
+   * A savepoint of SQL, with the state of the session that a rollback restores.
+   *
+   * @param bytes an estimate for this savepoint and all earlier ones
+   */
   private record Named(String name, long mark, int locks, Settings.Snapshot settings, long bytes) {}
 
   private final SessionContext context;
@@ -64,26 +77,36 @@ final class TransactionBlocks {
   private final Attempts attempts;
   private final List<Named> savepoints = new ArrayList<>();
 
-  /** One for each of those, at the same index. It counts only while {@link #store} is not null. */
+  /**
+   * The savepoint in {@link #store} for each of {@code savepoints}, at the same index. The list is
+   * valid only while {@code store} is not null.
+   */
   private final List<Savepoint> inStore = new ArrayList<>();
 
-  /** The tags of the DDL that has taken effect at once, with the mark of the last of each. */
+  /**
+   * The command tags of the DDL that has taken effect at once, and that a rollback therefore warns
+   * of. Each tag has the {@code mark} of its last statement.
+   */
   private final Map<String, Long> definitions = new TreeMap<>();
 
   private State state = State.IDLE;
+  /** Null until a statement of the transaction uses it. */
   private @Nullable SqlTransaction store;
   private Optional<ReadLevel> asOf = Optional.empty();
 
-  /** Those of the transactions that have ended. */
+  /** The round trips between regions so far, without those of the open {@code store}. */
   private long roundTrips;
 
-  /** Grows with each transaction and savepoint, and so tells what a rollback undoes. */
+  /**
+   * A counter that rises with each transaction and savepoint. Portals and DDL note its value, which
+   * tells whether a rollback concerns them.
+   */
   private long mark;
 
   private long beginMark;
   private boolean hasStatements;
 
-  // Of the running statement.
+  // The remaining fields describe the running statement.
   private boolean isAlone;
   private boolean isWrite;
   private boolean isOneRead;
@@ -156,6 +179,8 @@ final class TransactionBlocks {
 
   /** Announces that the statement may use tables. */
   void onQuery(boolean isWrite, boolean isOneRead) {
+    // Open cursors read their remaining rows first, if this statement writes or takes a new
+    // snapshot.
     if (isWrite || isReadCommitted() || level(isWrite).equals(ReadLevel.EVENTUAL)) {
       portals.drain(
           context.memory()); // They must see neither this statement's writes nor its snapshot.
@@ -166,7 +191,10 @@ final class TransactionBlocks {
     settings.freeze(Setting.MODES);
   }
 
-  /** Lets the announced query read at the level of its tables, unless the session has chosen. */
+  /**
+   * Lets the announced query read at the default level of its tables. That applies only to a lone
+   * statement of READ COMMITTED, in a session that has not chosen a level.
+   */
   void allowLevel(ReadLevel level) {
     if (isAlone && isReadCommitted() && !settings.isSet(Setting.CONSISTENCY)) {
       tableLevel = Optional.of(level);
@@ -184,7 +212,10 @@ final class TransactionBlocks {
     return isReadCommitted() ? attempts.run(statement, reset) : statement.get();
   }
 
-  /** Whether the rest of the running query can do without a repeat, if it reads in these homes. */
+  /**
+   * Keeps the running query's snapshot from moving later. Returns whether the rest of the query can
+   * then read in these homes without having to run again.
+   */
   boolean pinSnapshot(Supplier<Set<Region>> homes) {
     return attempts.pinSnapshot(homes);
   }
@@ -204,6 +235,7 @@ final class TransactionBlocks {
     return !needsSnapshot;
   }
 
+  /** Notes DDL that has taken effect at once, so that a rollback can warn of it. */
   void onDefinition(String tag) {
     definitions.put(tag, mark);
   }
@@ -215,6 +247,10 @@ final class TransactionBlocks {
     }
   }
 
+  /**
+   * Returns the transaction for rows, and begins it at the first call. The first call after {@code
+   * onQuery} also starts the announced statement in it, with a new snapshot under READ COMMITTED.
+   */
   SqlTransaction store() {
     SqlTransaction open = store;
     if (open == null) {
@@ -225,6 +261,8 @@ final class TransactionBlocks {
       settings.freeze(STORE_SETTINGS);
       repeatSavepoints(open);
       store = open;
+      // All statements of a read-only transaction share one snapshot here, so it must suit every
+      // table.
       if (!isAlone && !isReadCommitted() && isReadOnly()) {
         open.snapshot().pinAll(settings.reach().isLocal());
       }
@@ -270,17 +308,27 @@ final class TransactionBlocks {
     return asOf.isEmpty() && StoreTransaction.isStrong(level(isWrite));
   }
 
-  /** Whether it reads strongly, however many statements its request turns out to have. */
+  /**
+   * Whether the next statement reads strongly, even if it turns out to be alone in its request, and
+   * so may use a weaker level.
+   */
   boolean surelyReadsPresent(boolean isWrite) {
     boolean mayWrite = !isReadOnly() && (isWrite || state() == State.BLOCK);
     return asOf.isEmpty() && StoreTransaction.isStrong(levelIf(mayWrite));
   }
 
+  /**
+   * The read level of the running statement. A statement that is not alone counts as a writer
+   * unless its transaction is read-only, because another statement may write.
+   */
   private ReadLevel level(boolean isWrite) {
     return levelIf(isAlone ? isWrite : !isReadOnly());
   }
 
-  /** A transaction that may write reads strongly. */
+  /**
+   * Returns the level of {@code isochrone.consistency}, except that a transaction that may write
+   * reads strongly.
+   */
   private ReadLevel levelIf(boolean mayWrite) {
     return switch (mayWrite ? "strong" : settings.get(Setting.CONSISTENCY)) {
       case "bounded-staleness" ->
@@ -332,7 +380,10 @@ final class TransactionBlocks {
     }
   }
 
-  /** Lets the running query read the past. Other statements of its transaction would do so, too. */
+  /**
+   * Lets the running query read the past. The query must be alone in its transaction, because the
+   * moment would apply to all other statements, too.
+   */
   void readAloneAsOf(String time) {
     if (!isAlone) {
       throw SqlState.ACTIVE_SQL_TRANSACTION
@@ -388,7 +439,10 @@ final class TransactionBlocks {
     return commits ? "COMMIT" : "ROLLBACK";
   }
 
-  /** If this throws, {@link #fail} ends the transaction, also a block. */
+  /**
+   * Commits. The state becomes {@code IMPLICIT} first, so if this throws, {@link #fail} rolls the
+   * whole transaction back, even if it was a block.
+   */
   void commit() {
     state = State.IMPLICIT;
     portals.keepHeld();
@@ -401,6 +455,7 @@ final class TransactionBlocks {
 
   private void commitStore(Runnable checkTimeout) {
     if (store != null) {
+      // Deferred checks run before the ON COMMIT actions of temporary tables.
       if (context.workspace().temporary().hasActions()) {
         store.runDeferredChecks();
         TemporaryObjects.beforeCommit(context.library(), context);

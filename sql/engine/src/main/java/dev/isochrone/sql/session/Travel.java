@@ -9,7 +9,11 @@ import dev.isochrone.sql.plan.Command;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Whether a plan should run at the leader of its region's partitions. Thread-safe. */
+/**
+ * Says whether a plan should <b>travel</b>: be forwarded to the node that leads its region's
+ * partitions, so that its lookups need no further calls. All sessions that use the plan share this
+ * object. Thread-safe.
+ */
 final class Travel {
   static final Travel NEVER = new Travel(/* isSuitable= */ false);
 
@@ -23,8 +27,10 @@ final class Travel {
   }
 
   /**
-   * A query travels if it looks up rows with several requests. Scans have fragments instead. Writes
-   * stay, because only their own node can learn the outcome of a commit whose leader has died.
+   * Decides for a command. A query travels if it looks up rows with several requests, and has no
+   * side effects. Scans stay, because they send fragments of their plan to the partitions instead.
+   * Writes stay, because only their own node can learn the outcome of a commit whose leader has
+   * died.
    */
   static Travel of(Command command) {
     return new Travel(
@@ -46,7 +52,10 @@ final class Travel {
     return isSuitable && pause.stream().allMatch(TimeLimit::isExpired);
   }
 
-  /** Keeps the plan here for a while, because it has needed its session, other regions or time. */
+  /**
+   * Keeps the plan at its gateway for a while. The leader has not answered it, for example because
+   * it needs its session, other regions or more time.
+   */
   void onHandedBack(Ticker ticker) {
     pause = Optional.of(TimeLimit.in(PAUSE, ticker));
   }

@@ -24,15 +24,20 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
     return new Cell(encoded.tuple(), sequence, encoded.document());
   }
 
-  /** The position of the first cell of a key that a mark may show. */
+  /**
+   * A search position, at or before the newest cell of a key whose sequence is at most {@code
+   * mark}.
+   */
   static Cell at(Bytes key, long mark) {
     return new Cell(key, mark, Bytes.EMPTY);
   }
 
+  /** A search position before all cells of a key. */
   static Cell before(Bytes key) {
     return at(key, Scratch.NEWEST);
   }
 
+  /** A search position after all cells of a key. */
   static Cell after(Bytes key) {
     return at(key, 0);
   }

@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** The memtable of {@link PrivateRows}. Its cells stay packed and unsorted until they are read. */
+/**
+ * The memtable of {@link PrivateRows}. New cells are appended to a packed, unsorted buffer, and
+ * move into a sorted tree only when a search needs them. So a bulk write that is never read builds
+ * no tree.
+ */
 final class CellBuffer {
   private final NavigableSet<Cell> tree = new TreeSet<>();
   private SortBuffer unread = new SortBuffer();
+  /** The sequence of each cell in {@code unread}, in the order of their arrival. */
   private long[] sequences = new long[1];
 
   /** Adds a cell that is newer than the others of its key. */

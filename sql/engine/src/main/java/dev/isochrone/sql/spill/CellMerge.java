@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges sorted cells in a tournament. It needs half the comparisons of a heap, which matters with
- * a hundred sources.
+ * Merges sorted iterators of cells with a tournament tree. That needs half the comparisons of a
+ * heap, which matters with a hundred sources.
  */
 final class CellMerge extends AbstractIterator<Cell> {
   private final List<Iterator<Cell>> sources;
@@ -17,7 +17,10 @@ final class CellMerge extends AbstractIterator<Cell> {
   /** The next cell of each source; null at its end. */
   private final @Nullable Cell[] heads;
 
-  /** Node n has the better source of the nodes 2n and 2n + 1. The second half are the leaves. */
+  /**
+   * The tree, with the root at 1. Node n holds the winner of its children 2n and 2n + 1: the source
+   * whose head comes first. The second half of the array has the leaves, one for each source.
+   */
   private final int[] winners;
 
   CellMerge(List<Iterator<Cell>> sources, ScanDirection direction) {

@@ -23,8 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory that the parts of one statement hold, and tells them when to spill. It fails
- * the statement above its limit, or if the node has no more.
+ * Estimates the memory that one statement holds, and tells its parts when to spill to a temporary
+ * file. A <b>part</b> is anything that keeps rows, such as a sort or a hash table. It opens an
+ * {@code Account}, adds the sizes of its rows, and spills once the account is full.
+ *
+ * <p>The memory reserves whole blocks from the node as its accounts grow. It also counts
+ * <b>pages</b>, the batches of rows that scans have fetched from the store. It fails the statement
+ * above {@code BYTES_MAX}, or if the node has no more memory.
  */
 public final class Memory {
   public static final long BYTES_MAX = 32 << 20;
@@ -37,6 +42,7 @@ public final class Memory {
   /** The estimate for the largest {@code jsonb}. */
   private static final long ROW_BYTES_MAX = 64 << 20;
 
+  /** The key in {@code pages} under which {@code holdValues} counts. */
   private static final int NO_TABLE = -1;
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
@@ -59,9 +65,13 @@ public final class Memory {
 
   private long pageBytes;
   private final ObjLongConsumer<Integer> pageCounter = this::onPage;
+  /** Whether pages count: from {@code countPages} until {@code release}. */
   private boolean isReading;
 
-  /** The largest row so far. Two of them may exceed the limit, because no part can spill less. */
+  /**
+   * The size of the largest row so far. The statement may exceed its limit by two such rows,
+   * because no part can spill less than a row.
+   */
   private long rowBytes;
 
   /**
@@ -97,12 +107,18 @@ public final class Memory {
     return total;
   }
 
-  /** Also with what no spill frees. */
+  /**
+   * The bytes of the accounts plus what no spill frees: pages, reserved blocks and the file's
+   * buffers.
+   */
   public long allBytes() {
     return Math.max(total + pageBytes, takenBlocks * BLOCK_BYTES) + (file == null ? 0 : FILE_BYTES);
   }
 
-  /** Counts the pages that the store reads for the session, until another memory does. */
+  /**
+   * Charges the pages that the store reads for the session to this memory, until this method is
+   * called on another one.
+   */
   public void countPages() {
     isReading = true;
     budget.countPagesBy(pageCounter);
@@ -125,7 +141,9 @@ public final class Memory {
     }
   }
 
-  /** Whether it has a file. */
+  /**
+   * Whether it may create a temporary file. Only {@code withoutFile} gives a memory that may not.
+   */
   public boolean canSpill() {
     return workBytes != Long.MAX_VALUE;
   }
@@ -163,6 +181,7 @@ public final class Memory {
     take();
   }
 
+  /** Reserves further blocks from the node, the role and the database, or throws. */
   private void take() {
     long blocks = (total + pageBytes) / BLOCK_BYTES;
     if (blocks > takenBlocks) {
@@ -207,7 +226,11 @@ public final class Memory {
       return bytes;
     }
 
-    /** Whether its part should spill: it has half of the memory that the other parts leave. */
+    /**
+     * Whether the account's part should spill. It should once it has half of the work memory that
+     * the other parts leave, and at least 1/256 of all. It also should if it has over a block, and
+     * the node, role or database is short of memory.
+     */
     public boolean isFull() {
       return bytes > Math.max(workBytes / 256, (workBytes - total + bytes) / 2)
           || (bytes > BLOCK_BYTES && !budget.hasRoomFor(total + MARGIN_BYTES));
@@ -249,8 +272,9 @@ public final class Memory {
   }
 
   /**
-   * The emptied account of a part. A part that starts again has dropped what it held. A part that
-   * needs another account names its first one as the owner.
+   * Returns an empty account for a part, which {@code owner} identifies. If the owner has an
+   * account already, that is cleared and reused, because a part that starts again has dropped what
+   * it held. A part that needs a second account passes its first account as the owner.
    */
   public Account open(Object owner) {
     Account account = accounts.computeIfAbsent(owner, any -> new Account());

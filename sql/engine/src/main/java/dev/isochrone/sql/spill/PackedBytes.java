@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.RandomAccess;
 
 /**
- * A list of byte strings in a few arrays, so that the collector has no object to copy for each. It
- * can only grow. Once it is filled, several threads may read it.
+ * A list of byte strings that are packed into a few large arrays, so that the garbage collector
+ * need not copy an object for each. It can only grow. Once it is filled, several threads may read
+ * it.
  */
 public final class PackedBytes extends AbstractList<Bytes> implements RandomAccess {
   /** What a short element takes besides its bytes: its address, and the varint of its length. */
@@ -18,13 +19,19 @@ public final class PackedBytes extends AbstractList<Bytes> implements RandomAcce
   private static final int PAGE_BYTES_MAX = 1 << PAGE_BITS;
   private static final int FIRST_PAGE_BYTES = 128;
 
-  /** All but the last are full. An element never spans two, and a longer one has its own. */
+  /**
+   * The elements, each as a varint of its length and then its bytes. Only the last page takes more.
+   * An element never spans two pages, and one that is longer than a page gets its own, larger page.
+   */
   private byte[][] pages = {new byte[FIRST_PAGE_BYTES]};
 
   private int page;
   private int filled;
 
-  /** The page of each element, followed by the bits of its offset. */
+  /**
+   * The address of each element: its page in the high bits, and its offset in the low {@code
+   * PAGE_BITS}.
+   */
   private int[] addresses = new int[8];
 
   private int size;
@@ -67,11 +74,14 @@ public final class PackedBytes extends AbstractList<Bytes> implements RandomAcce
     return addresses[position];
   }
 
-  /** Like {@link #get}, with one load from memory less. */
+  /**
+   * Like {@link #get}, but takes the result of {@code addressOf}, which saves one load from memory.
+   */
   public Bytes at(int address) {
     byte[] bytes = pages[address >>> PAGE_BITS];
     int offset = address % PAGE_BYTES_MAX;
     int length = 0;
+    // Decodes the varint. A negative byte has its high bit set, so another byte follows.
     for (int shift = 0; shift == 0 || bytes[offset - 1] < 0; shift += 7) {
       length |= (bytes[offset++] & 0x7F) << shift;
     }

@@ -34,22 +34,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The puts and deletions of one table that only their session sees, sorted by key. Not thread-safe.
  *
- * <p>This is a log-structured merge tree in temporary files. Each write has a number. A read
- * ignores the numbers above its mark, and those that were rolled back.
+ * <p>This is a log-structured merge tree. A write becomes a {@code Cell} in the memtable. When the
+ * {@code Scratch} is short of memory, the memtable is flushed to a {@code SortedRun} in temporary
+ * files, and runs are merged from time to time.
+ *
+ * <p>Each write has a sequence number. A <b>mark</b> is such a number, and names the state after
+ * that write. A read takes a mark, and ignores later writes. A rollback to a mark records the
+ * numbers after it as undone, and reads skip those as well.
  */
 public final class PrivateRows {
-  /** A run is merged with the newer ones when they are so many times as large. */
+  /** A run is merged with all newer runs when they are together this many times as large. */
   private static final int MERGE_RATIO = 3;
 
-  /** A few passes are cheaper than a merge, so it waits for this read after a flush. */
+  /**
+   * Reads merge the runs only at this many reads since the last flush, because a few passes over
+   * many runs are cheaper than a merge.
+   */
   private static final int READS_BEFORE_MERGE = 16;
 
   /**
-   * A pass holds a block of each run. Runs of one size are merged before their blocks exceed this.
+   * A pass over all rows holds one block of each run in memory. A flush merges runs of similar size
+   * before their blocks exceed this many bytes.
    */
   private static final int PASS_BYTES_MAX = 4 << 20;
 
-  /** Each group costs a seek in all runs. */
+  /** The most partition keys that {@code groupBySlot} handles. Each costs a seek in all runs. */
   private static final int GROUPS_MAX = 256;
 
   private final Scratch scratch;
@@ -59,7 +68,9 @@ public final class PrivateRows {
   /** From the newest writes to the oldest. */
   private final List<SortedRun> runs = new ArrayList<>();
 
+  /** The sequence numbers that were rolled back. */
   private final RangeSet<Long> undone = TreeRangeSet.create();
+  /** The sequence number of the first write; {@code Scratch.NEWEST} if there is none. */
   private long firstWrite = Scratch.NEWEST;
   private long lastWrite;
   private long memoryBytes;
@@ -81,8 +92,13 @@ public final class PrivateRows {
     return firstWrite == Scratch.NEWEST;
   }
 
-  /** Puts or deletes rows in this order. After an exception, the first of them may be written. */
+  /**
+   * Puts or deletes rows in this order. After an exception, some of the first writes may have taken
+   * effect.
+   */
   public void write(List<Write> writes) {
+    // Rows of temporary tables outlive their transactions. The first write of a later transaction
+    // drops their old versions, if the size has doubled since the last compaction.
     if (scratch.hasEnded(lastWrite) && bytes() > 2 * compactedBytes) {
       compact();
     }
@@ -96,7 +112,10 @@ public final class PrivateRows {
     append(new Cell(key, scratch.nextSequence(), value));
   }
 
-  /** The last values that were {@link #put} from a key up to another, with the empty ones. */
+  /**
+   * The latest value of each key in a half-open range, as {@link #put} has stored it. A deleted key
+   * gives an empty value.
+   */
   public Iterator<Bytes> values(Bytes from, Bytes to) {
     beforeRead();
     return Iterators.transform(new Scan(from, to, ASCENDING, lastWrite), Cell::document);
@@ -171,7 +190,10 @@ public final class PrivateRows {
             .transform(Cell::encoded));
   }
 
-  /** Above all keys that begin with these components. No component begins with this byte. */
+  /**
+   * Returns a bound above all keys that begin with these components. No component begins with the
+   * byte 0xFF.
+   */
   private static Bytes endOf(Bytes components) {
     return new ByteWriter().raw(components).u8(0xFF).toBytes();
   }
@@ -200,6 +222,8 @@ public final class PrivateRows {
   }
 
   private Scan cells(ScanRange range, ScanDirection direction, long mark) {
+    // Cells have bare key tuples, so the bounds lose the header of stored keys. The table id 1 is
+    // arbitrary.
     StoredKeyRange keys = range.byTuple(1);
     int header = ScanRange.ALL.byTuple(1).from().length();
     return new Scan(
@@ -210,7 +234,8 @@ public final class PrivateRows {
   }
 
   /**
-   * Also the replaced and undone ones. Valid until the next write in the scratch, or the next read.
+   * All cells in ascending order, including the replaced and undone ones. The iterator is valid
+   * until the next write in the scratch, or the next read.
    */
   private Iterator<Cell> allCells() {
     return new CellMerge(
@@ -285,7 +310,10 @@ public final class PrivateRows {
     return memoryBytes;
   }
 
-  /** Moves the memtable to a file. Ascending keys extend one run, which is never merged. */
+  /**
+   * Moves the memtable to a file. If its keys follow those of the newest run, it extends that run.
+   * So rows that are written in ascending order form one run, and need no merge.
+   */
   void flush() {
     List<Cell> cells = memtable.ascending();
     if (!runs.isEmpty() && runs.get(0).endsBefore(cells.get(0))) {
@@ -298,6 +326,10 @@ public final class PrivateRows {
     mergeRuns(Math.max(MERGE_RATIO, PASS_BYTES_MAX / largestBlockBytes));
   }
 
+  /**
+   * Finds the oldest run whose newer runs are together {@code ratio} times as large, and merges it
+   * with all of those.
+   */
   private void mergeRuns(int ratio) {
     int merged = 0;
     long newerBytes = 0;
@@ -311,7 +343,10 @@ public final class PrivateRows {
     }
   }
 
-  /** Keeps only the present rows. No mark may be older than the last write. */
+  /**
+   * Drops replaced, undone and deleted rows. No mark that is still in use may be older than the
+   * last write.
+   */
   public void compact() {
     Iterator<Cell> present = Iterators.filter(newestCells(), cell -> !cell.document().isEmpty());
     if (bytes() == memoryBytes) {
@@ -359,7 +394,11 @@ public final class PrivateRows {
     return new CellMerge(Lists.transform(runs, run -> run.from(start, direction)), direction);
   }
 
-  /** The newest visible cell of each key in a range. */
+  /**
+   * Iterates over the newest visible cell of each key in a range, merging the memtable with the
+   * runs. {@code low} and {@code high} bound the keys that remain, so the scan can find its place
+   * again after a flush or merge.
+   */
   private final class Scan extends AbstractIterator<Cell> {
     private final ScanDirection direction;
     private final long mark;
@@ -367,7 +406,10 @@ public final class PrivateRows {
     private Cell high;
     private long seenGeneration = -1;
 
-    /** It holds a block of each run, and a statement may have thousands of scans at once. */
+    /**
+     * The merged cells of the runs. The reference is soft, because the iterator holds a block of
+     * each run, and a statement may have thousands of scans at once.
+     */
     private SoftReference<Iterator<Cell>> keptFiled =
         new SoftReference<>(Collections.emptyIterator());
 
@@ -410,7 +452,10 @@ public final class PrivateRows {
           : nextInMemory;
     }
 
-    /** Moves past all cells of the next key, and returns the visible one. */
+    /**
+     * Moves past all cells of the next key. Returns the newest one that is visible at the mark and
+     * not undone, or null.
+     */
     private @Nullable Cell pass(Bytes key, Iterator<Cell> filed) {
       if (direction == ASCENDING) {
         low = Cell.after(key);

@@ -14,15 +14,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any number of rows, in the order in which they were added. The last ones are in memory, and the
- * others in the file of that memory. While the disk is full, they stay in memory up to its limit.
- * Not thread-safe.
+ * A list of any number of rows, in the order in which they were added. The newest rows, the
+ * <b>tail</b>, are in the heap. A tail that grows large is appended as a block to the temporary
+ * file of the spool's {@code Memory}. While the disk is full, the rows stay in the heap, up to the
+ * memory's limit. Not thread-safe.
  */
 public final class RowSpool implements Iterable<@Nullable Object[]> {
   private static final int TAIL_BYTES_MAX = 256 << 10;
   private static final int IDLE_TAIL_BYTES_MAX = 32 << 10;
 
-  /** So many rows, between two positions of the file. */
+  /** A spilled tail: {@code count} rows between two positions of the file. */
   private record Block(long from, long to, int count) {}
 
   private final Memory.Account memory;
@@ -31,10 +32,14 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
   private final NavigableMap<Long, Block> blocks = new TreeMap<>();
 
   private final List<@Nullable Object[]> tail = new ArrayList<>();
+  /** The number of rows in the blocks. */
   private long spilled;
   private int tailBytesMax = TAIL_BYTES_MAX;
 
-  /** Why the tail could not spill. It tries again when it has doubled. */
+  /**
+   * Why the tail could not spill. The spool tries again when the tail has doubled, at {@code
+   * retryBytes}.
+   */
   private @Nullable SqlException diskFailure;
 
   private long retryBytes;
@@ -44,7 +49,10 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     this(memory, new Object());
   }
 
-  /** The same, but it ends the owner's earlier spool. */
+  /**
+   * Creates a spool that reuses an owner's account in the memory, which ends that owner's earlier
+   * spool.
+   */
   public RowSpool(Memory memory, Object owner) {
     this.memory = memory.open(owner);
     this.retryBytes = memory.canSpill() ? 0 : Long.MAX_VALUE;
@@ -65,6 +73,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     try {
       tail.add(memory.hold(row));
     } catch (SqlException e) {
+      // If the memory ran out because the tail could not spill, the disk is the real cause.
       throw diskFailure == null ? e : diskFailure;
     }
     if (memory.bytes() > retryBytes && (memory.bytes() > tailBytesMax || memory.isFull())) {

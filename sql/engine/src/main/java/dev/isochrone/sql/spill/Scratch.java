@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The {@link PrivateRows} of a session, which share their memory, files and marks. It holds nothing
- * until rows are written. Not thread-safe.
+ * The shared state of a session's {@link PrivateRows}: one limit for their memtables, their
+ * temporary files, and one counter that numbers all their writes. A <b>mark</b> is a value of that
+ * counter, so one mark names a state of all tables, for reads and rollbacks. A scratch holds no
+ * memory or files until rows are written. Not thread-safe.
  */
 public final class Scratch {
   /** The mark that shows all writes. */
@@ -65,8 +67,8 @@ public final class Scratch {
   }
 
   /**
-   * Ends a transaction with its marks and scans, and frees all other rows. The kept ones may forget
-   * their deletions. It can't fail.
+   * Ends a transaction: frees all rows except the kept ones, and makes all marks and scans invalid.
+   * The kept rows may later forget their deletions. It can't fail.
    */
   public void keepOnly(Collection<PrivateRows> kept) {
     ended = sequence;
@@ -77,11 +79,15 @@ public final class Scratch {
     }
   }
 
+  /** Whether the write with this number belongs to a transaction that has ended. */
   boolean hasEnded(long write) {
     return write <= ended;
   }
 
-  /** Makes room for a write. */
+  /**
+   * Makes room for a write. It flushes the largest memtable while all of them exceed their limit,
+   * or the session's budget.
+   */
   void beforeWrite(PrivateRows rows) {
     written.add(rows);
     while (memoryBytes > memoryBytesMax || (memoryBytes > MEMORY_BYTES_MIN && !budget.tryKeep(0))) {

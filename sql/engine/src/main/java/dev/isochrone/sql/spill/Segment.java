@@ -18,11 +18,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link SortedRun}: blocks of cells in a file. Their index takes about a hundredth of
- * their size in the heap. Only lookups build the filter, so rows that are only scanned have none.
+ * A piece of a {@link SortedRun}: about 480 KiB of sorted cells in a file, divided into blocks. An
+ * index in the heap has the last cell of each block, and takes about a hundredth of the segment's
+ * size. A Bloom filter of the keys is built by the first lookup, so rows that are only scanned have
+ * none.
  */
 final class Segment {
-  /** With its last block, it mostly stays below the size that G1 treats as humongous. */
+  /**
+   * A segment ends with the first block that reaches this size. It then mostly stays below the size
+   * that G1 treats as humongous.
+   */
   private static final int BYTES_MAX = 480 << 10;
 
   private static final int BLOCK_BYTES_MIN = 8 << 10;
@@ -36,11 +41,15 @@ final class Segment {
   /** The position of each block's last cell. */
   private final List<Cell> lasts = new ArrayList<>();
 
+  /** The offset at which each block begins, and finally the segment's size. */
   private final List<Integer> offsets = new ArrayList<>(List.of(0));
   private @Nullable SoftReference<BloomFilter<byte[]>> filter;
   private @Nullable WeakReference<Block> lastRead;
 
-  /** Writes some of these sorted cells, and at least one. */
+  /**
+   * Takes cells from a sorted iterator, which must not be empty, until the segment is full, and
+   * writes them.
+   */
   Segment(Iterator<Cell> cells, SegmentFiles files) {
     ByteWriter out = new ByteWriter(BYTES_MAX + 2 * BLOCK_BYTES_MIN);
     while (cells.hasNext() && bytes() < BYTES_MAX) {
@@ -55,7 +64,10 @@ final class Segment {
     this.place = files.write(out.toBytes());
   }
 
-  /** The size from which a block ends with this cell. */
+  /**
+   * The size at which a block ends, if this is its last cell. It grows with the key, which keeps
+   * the index small.
+   */
   static int blockBytes(Cell cell) {
     return BLOCK_BYTES_MIN + BLOCK_BYTES_PER_KEY_BYTE * cell.key().length();
   }
@@ -92,6 +104,7 @@ final class Segment {
         start,
         direction,
         number -> {
+          // A block that lies wholly after the start needs no search, and is decoded lazily.
           if (direction == ScanDirection.ASCENDING
               && number > 0
               && start.isBefore(lasts.get(number - 1))) {
@@ -105,7 +118,12 @@ final class Segment {
         });
   }
 
-  /** Reads numbered parts lazily, given their last cells. It begins with that of a position. */
+  /**
+   * Concatenates numbered parts lazily, beginning with the part that contains a position. The parts
+   * are the blocks of a segment, or the segments of a run.
+   *
+   * @param lasts the last cell of each part
+   */
   static Iterator<Cell> concat(
       List<Cell> lasts, Cell start, ScanDirection direction, IntFunction<Iterator<Cell>> part) {
     int at = search(lasts, start);

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Any number of sorted cells in files. */
+/**
+ * Any number of sorted cells in temporary files, stored as a list of {@code Segment}s. Cells can
+ * only be appended.
+ */
 final class SortedRun {
   private final SegmentFiles files;
   private final List<Segment> segments = new ArrayList<>();
@@ -46,7 +49,10 @@ final class SortedRun {
     return lasts.isEmpty() || lasts.get(lasts.size() - 1).isBefore(position);
   }
 
-  /** Whether the first cell from a position on may have its key. */
+  /**
+   * Whether the run may have a cell of the position's key, at or after that position. False is
+   * certain.
+   */
   boolean mayContain(Cell position) {
     return !endsBefore(position)
         && segments.get(Segment.search(lasts, position)).mayContain(position.key());

@@ -89,6 +89,8 @@ public final class SpillFile implements AutoCloseable {
       flush();
     }
     space.onRead(to - from);
+    // The cipher starts at a whole AES block, so the read begins with the bytes before `from` in
+    // that block.
     int lead = (int) (from % AES_BYTES);
     byte[] plain = new byte[lead + (int) (to - from)];
     try {
@@ -121,7 +123,10 @@ public final class SpillFile implements AutoCloseable {
     write(plain);
   }
 
-  /** A failure uses up the positions of the bytes, so no part of the key stream serves twice. */
+  /**
+   * Encrypts and appends bytes. If the write to the disk fails, their positions stay used, so that
+   * no part of the key stream serves twice.
+   */
   private void write(byte[] plain) {
     budget.take(Limit.FILES, plain.length);
     try {
@@ -135,6 +140,7 @@ public final class SpillFile implements AutoCloseable {
     try {
       int lead = (int) (from % AES_BYTES);
       encryption.init(Cipher.ENCRYPT_MODE, key, counter(from / AES_BYTES));
+      // Skips the key stream of the bytes that this AES block has already.
       encryption.update(encrypted, 0, lead, encrypted);
       for (int at = 0; at < plain.length; at += encrypted.length) {
         ByteBuffer piece =

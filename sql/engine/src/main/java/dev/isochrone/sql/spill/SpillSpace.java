@@ -30,7 +30,12 @@ public final class SpillSpace {
     this(directory, freeBytes, freeBytes);
   }
 
-  /** {@code roomBytes} is what the disk takes until the node refuses writes; negative beyond. */
+  /**
+   * Creates a space for a node that refuses writes before its disk is full.
+   *
+   * @param roomBytes how much more the disk takes until the node refuses writes; negative beyond
+   * that point
+   */
   public SpillSpace(Path directory, LongSupplier freeBytes, LongSupplier roomBytes) {
     this.directory = directory;
     this.freeBytes = freeBytes;
@@ -60,7 +65,10 @@ public final class SpillSpace {
     return directory;
   }
 
-  /** A file may grow while it leaves as much of the quota free as it has. */
+  /**
+   * Reserves more bytes for a file of {@code fileBytes}, or throws. A file may grow only while the
+   * free quota stays at least as large as the file, so that one file can't take all.
+   */
   void reserve(long fileBytes, long bytes) {
     long used = usedBytes.addAndGet(bytes);
     if (used + fileBytes + bytes > quota(used - bytes)) {
@@ -73,7 +81,11 @@ public final class SpillSpace {
     writtenBytes.add(bytes);
   }
 
-  /** A node that refuses writes even without these files must still sort and delete rows. */
+  /**
+   * Half of the room that the disk would have without the temporary files. If there is none, it is
+   * half of the free space instead, because a node that refuses writes must still sort and delete
+   * rows.
+   */
   private long quota(long used) {
     long room = LongMath.saturatedAdd(roomBytes.getAsLong(), used);
     return (room > 0 ? room : freeBytes.getAsLong() + used) / SHARE;

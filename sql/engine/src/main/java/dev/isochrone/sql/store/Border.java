@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The border of this node's residency domain. SQL sees only the rows inside it, so unique values
- * and foreign keys hold within each domain.
+ * The border of this node's residency domain. A table with residency by home keeps the rows of each
+ * home in that home's domain, so its rows can lie on both sides. SQL sees only the rows inside the
+ * border, so unique values and foreign keys hold within each domain.
  */
 public interface Border {
   /** For work without a node: everything is inside. */
@@ -32,10 +33,13 @@ public interface Border {
     return table.placement().homeDomains().size() > 1;
   }
 
-  /** For a table with a residency. The key may be just the first column, if that names the home. */
+  /**
+   * Tells where the row with a key belongs, in a table with a residency. The key may be just the
+   * first column, if that names the home.
+   */
   Side sideOf(TableSpec table, Key key);
 
-  /** The one of a table's domains that has this node. */
+  /** Returns the domain of this node, if it is among the table's domains. */
   default Optional<DomainName> domainOf(TableSpec table) {
     return table.placement().domains().stream().findFirst();
   }

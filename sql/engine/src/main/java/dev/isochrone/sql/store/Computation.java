@@ -7,10 +7,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A fragment, and the rows over which it runs.
+ * A request to run a <b>fragment</b> at the partitions of a table. A fragment is an encoded part of
+ * a plan, such as a filter and a partial sum above a scan.
  *
- * @param ranges each lies within a partition key, or else it only selects homes
- * @param colocated the tables in which it looks up rows with the same partition keys
+ * @param ranges the rows to read. A range either lies within one partition key, or only selects
+ * homes
+ * @param colocated the tables in which the fragment looks up rows with the same partition keys
  * @param rowsMax how many rows of its output the caller expects to need
  */
 public record Computation(
@@ -19,7 +21,7 @@ public record Computation(
     List<TableSpec> colocated,
     Bytes fragment,
     long rowsMax) {
-  /** The outputs for parts of the rows. Each row is in one part. */
+  /** The fragment's outputs, each for a part of the rows. Each row is in exactly one part. */
   public interface Pages extends Iterator<Bytes> {
     /** Stops the work that is under way. */
     void close();

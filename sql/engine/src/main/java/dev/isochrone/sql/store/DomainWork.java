@@ -7,9 +7,9 @@ import java.util.Set;
 
 /**
  * What each other residency domain must do to its own rows for a transaction with DDL, because the
- * gateway may not read those rows.
+ * gateway may not read those rows. For example, one node in each domain validates a new index.
  *
- * @param domains those of the tables, perhaps with that of this node
+ * @param domains the domains of the tables, which may include that of this node
  */
 public record DomainWork(Set<DomainName> domains, String database, List<Step> steps) {
   /** A part of the work. The steps run in their order. */
@@ -31,7 +31,8 @@ public record DomainWork(Set<DomainName> domains, String database, List<Step> st
   }
 
   /**
-   * Work on the rows of one table. Its arguments are values of SQL, and none is from such a row.
+   * Work on the rows of one table. Its arguments are SQL values, and none of them comes from a row
+   * of the table.
    */
   public record Task(Kind kind, int tableOid, List<?> arguments) implements Step {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Both ends know the types.

@@ -10,15 +10,19 @@ import dev.isochrone.model.bytes.FormatException;
 import java.util.Set;
 
 /**
- * The rows of a multi-master table that a lookup needs.
+ * Selects rows of a multi-master table by their positions in an index. Each copy of such a table
+ * derives its indexes from its own rows.
  *
- * @param index see {@code CopyIndex.id}
- * @param positions half-open ranges; at least one
+ * @param index the id of the index; see {@code CopyIndex.id}
+ * @param positions half-open ranges in that index; at least one
  */
 public record IndexFilter(long index, RangeSet<Bytes> positions) {
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Too many ranges for one message become one range that spans them. */
+  /**
+   * Encodes the filter. If it has too many ranges for one message, it encodes one range that spans
+   * them all.
+   */
   public Bytes encode() {
     Bytes exact = encode(positions.asRanges());
     return exact.length() <= BYTES_MAX ? exact : encode(Set.of(positions.span()));

@@ -6,9 +6,10 @@ import java.util.Optional;
 /**
  * The newest version of a row that a statement has asked to lock.
  *
- * @param isNew whether the transaction did not hold it in that mode before
- * @param isSkipped whether another transaction holds it, and this one does not
- * @param mayHaveMoved whether an update may have given it another key since the statement read it
+ * @param isNew whether the lock is new: the transaction did not hold it in that mode before
+ * @param isSkipped whether the lock was not taken, because another transaction holds it
+ * @param mayHaveMoved whether an update may have given the row another key since the statement read
+ * it
  */
 public record LockedRow(
     Optional<Document> document, boolean isNew, boolean isSkipped, boolean mayHaveMoved) {

@@ -21,7 +21,9 @@ public interface MultiMasterStore {
   Iterator<ScannedRow> scanSiblings(TableSpec table);
 
   /**
-   * Refuses {@code FOR UPDATE}, except where 0.3.0 took it: alone, on a table without a definition.
+   * Refuses {@code FOR UPDATE}, because these tables have no locks. It accepts only the case that
+   * release 0.3.0 accepted: a statement that is alone in its transaction, on a table without an SQL
+   * definition.
    */
   void admitLock(TableSpec table);
 
@@ -29,12 +31,12 @@ public interface MultiMasterStore {
   void admit(TableSpec table, List<StoreTransaction.Write> writes);
 
   /**
-   * Writes batches, each at most once. A phase begins when the one before it is written. Fails with
-   * 40003 if any part of the transaction may have taken effect.
+   * Writes batches, each at most once. A phase begins when the one before it is written. A failure
+   * is reported as 40003 if any part of the transaction may have taken effect.
    *
    * @param hasCommitted whether the transaction has changed other tables already
-   * @param isOnlyBatch if not, it skips the updates of rows that were deleted meanwhile, as if the
-   *     deletions had come later
+   * @param isOnlyBatch whether one batch is the whole commit. If not, it skips the updates of rows
+   * that were deleted meanwhile, as if the deletions had come later
    */
   void send(List<Iterator<Batch>> phases, boolean hasCommitted, boolean isOnlyBatch);
 }

@@ -13,19 +13,23 @@ import java.util.function.Supplier;
 
 /** The moment at which a statement reads: at the leaders if it is strong, or else in copies. */
 public interface Snapshot {
-  /** Empty until the statement has read at one. */
+  /** The time as of which the statement reads. Empty until it has read at a fixed time. */
   Optional<HlcTimestamp> moment();
 
   /**
    * Chooses a moment that suits all these rows. Call it before the statement's first read. A weak
-   * read also names its indexes, without ranges.
+   * read, which uses the region's copies, also names its indexes, without ranges.
    *
-   * @param isSuitable may read at the moment. If it is false, a weak read gives the moment up
-   * @return its answer
+   * @param isSuitable tests the chosen moment, and may read at it. If it returns false, a weak read
+   * gives the moment up
+   * @return the result of {@code isSuitable}
    */
   boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable);
 
-  /** Whether a table is read at the same moment as all others for which this holds. */
+  /**
+   * Whether reads of this table use the statement's moment. All tables that are covered agree with
+   * each other.
+   */
   boolean covers(TableSpec table);
 
   /** Whether reads should avoid an index, because it may disagree with the rows that they see. */

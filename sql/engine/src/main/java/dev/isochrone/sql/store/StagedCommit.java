@@ -35,7 +35,10 @@ public interface StagedCommit {
    */
   record Upload(TableSpec table, Role role, Iterable<EncodedWrite> writes) {}
 
-  /** Returns when no other transaction can change the rows or definitions of these tables. */
+  /**
+   * Closes tables to other writers. Returns when no other transaction can change their rows or
+   * definitions.
+   */
   void close(List<TableSpec> tables);
 
   /**
@@ -45,11 +48,13 @@ public interface StagedCommit {
   boolean holdIfUnused(TableSpec table);
 
   /**
-   * Stores row locks of a transaction, and leaves their tables open. From then on, so do patches of
-   * tables that are not closed. The locks last until the commit ends.
+   * Stores a transaction's row locks as rows of hidden tables, so that their number has no limit.
+   * The locked tables stay open to other writers. From then on, uploading a patch does not close a
+   * table either. The locks last until the commit ends.
    *
    * @param holder the encoded id of the transaction
-   * @param locks by table. Without a key, a lock can't be stored, and its table is closed instead
+   * @param locks the locked keys by table. A lock without a key can't be stored, so its table is
+   * closed instead
    */
   void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks);
 
@@ -65,13 +70,14 @@ public interface StagedCommit {
   /**
    * Stores rows without showing them. Call it at most once.
    *
-   * @return the replaced tables that lose moved homes
+   * @return the replaced tables in which rows that were moved to another home lose that move
    */
   List<TableSpec> upload(List<Upload> uploads);
 
   /**
-   * The same before a table is closed, and any number of times. Transactions may write the replaced
-   * tables until {@link #close}. Later uploads add puts and deletions, each after a {@link #fence}.
+   * Like {@code upload}, but before the tables are closed, and any number of times. Other
+   * transactions may write the replaced tables until {@link #close}. Later uploads add puts and
+   * deletions, each after a {@link #fence}.
    */
   List<TableSpec> uploadAhead(List<Upload> uploads);
 

@@ -21,8 +21,9 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * The cluster, for one connection and with its caller's rights. Not thread-safe. Calls block, and
- * throw {@code SqlException}.
+ * All that the SQL engine needs of the cluster: its tables, transactions, locks, regions and access
+ * control. A store serves one connection, and acts with the rights of that connection's user, the
+ * <b>caller</b>. Not thread-safe. Calls block, and throw {@code SqlException}.
  */
 public interface Store {
   /** The tables as this node knows them. It is the same object until one changes. */
@@ -62,7 +63,10 @@ public interface Store {
   /** The table and advisory locks of this connection. A caller must close them in the end. */
   StoreLocks locks();
 
-  /** Checks and audits a statement's own request for a lock. */
+  /**
+   * Checks that the caller may take a lock that a statement asks for, and audits the request. It
+   * does not take the lock.
+   */
   void admit(NamedLock lock);
 
   /** Refuses a caller who may write no row of a table, before a statement locks it as a writer. */
@@ -85,12 +89,15 @@ public interface Store {
     HERE,
     /** All are on one other node, which takes the queries that are forwarded to this region. */
     ON_ONE_NODE,
-    /** The same, but this node's replicas keep up, and can serve reads of READ COMMITTED. */
+    /**
+     * All are on one other node, but this node's replicas keep up, and can serve reads of READ
+     * COMMITTED.
+     */
     FOLLOWED,
     ELSEWHERE
   }
 
-  /** As far as this node knows. */
+  /** Where this region's leaders are, as far as this node knows. */
   Leaders leaders();
 
   /** Whether the cluster has other regions that take forwarded statements. */
@@ -139,13 +146,15 @@ public interface Store {
   SortedSet<Region> homes(TableSpec table, Optional<Key> prefix);
 
   /**
-   * The regions that the rule and residency of a table allow as homes, also if they have failed.
+   * The regions that a table's placement and residency allow as homes, including regions that have
+   * failed.
    */
   SortedSet<Region> possibleHomes(TableSpec table);
 
   /**
-   * The names of removed regions, and of those that have left the table's domain, which a new table
-   * by region column accepts. Each has a region that serves its rows.
+   * Returns the former home names that a new table with a region column still accepts, each with
+   * the region that now serves its rows. They are the names of removed regions, and of regions that
+   * have left the table's domain.
    */
   SortedMap<String, Region> formerHomes(TableSpec table);
 
@@ -184,7 +193,10 @@ public interface Store {
       Runnable checkCancelled,
       Consumer<RowChange> action);
 
-  /** Differs between clusters, and after each failover, which may take back rows that were read. */
+  /**
+   * A number that identifies the history of the rows. It differs between clusters, and changes with
+   * each failover, which may take back rows that were read.
+   */
   int lineage();
 
   Setbacks setbacks();
@@ -196,8 +208,8 @@ public interface Store {
       TableSpec sequence, Key counter, ValuePool.Draw draw, Runnable checkCancelled);
 
   /**
-   * Waits a few seconds until a region's standbys and reachable heirs have its writes up to a time.
-   * False if not.
+   * Waits up to a few seconds until a region's standbys and reachable heirs have its writes up to a
+   * time. Returns false if they still lack some.
    */
   boolean awaitHeirs(Region region, HlcTimestamp upTo, Runnable checkCancelled);
 
@@ -207,13 +219,17 @@ public interface Store {
   /** What this connection holds and awaits. Any thread may ask. */
   LockState lockState();
 
-  /** The backends of the cluster, among them the sessions of this node. */
+  /**
+   * The connections of the cluster, for views such as {@code pg_stat_activity}. They include the
+   * sessions of this node.
+   */
   Backends backends(NodeActivity local, Runnable checkCancelled);
 
   /**
-   * The first rows of a table's partitions, which are a random choice of its partition keys.
+   * The first rows of each of a table's partitions. Rows are stored by the hash of their partition
+   * key, so these are a random choice of partition keys.
    *
-   * @param share of all rows, as an estimate
+   * @param share the estimated fraction of all rows that these are
    */
   record FirstRows(List<StoreTransaction.Row> rows, double share) {}
 

@@ -31,10 +31,10 @@ public interface StoreAccess {
   /** Empty while access control is off, and for the work of the node itself. */
   Optional<Identity> caller();
 
-  /** The users, the roles, and the other holders of grants. */
+  /** The users and roles of the cluster, and all grants. */
   AccessPolicy policy();
 
-  /** Whether the caller has an action on the cluster. */
+  /** Whether the caller may perform an action on the cluster as a whole. */
   boolean permits(Action action);
 
   Coverage coverage(Rights rights, Action action, TableSpec table);
@@ -53,17 +53,17 @@ public interface StoreAccess {
   void recordRefusedLogin(String cause);
 
   /**
-   * Notes a change of the schema or of rights in the audit log, or throws if that can't take its
-   * start.
+   * Notes the state of a change of the schema or of rights in the audit log. Throws if the log
+   * can't record that the change has started.
    */
   void recordCommand(String detail, CommandState state);
 
   /** Throws if the caller's own grants lack an action, with the reason. */
   void explainRefusal(Action action, TableSpec table);
 
-  /** Checks that a user can get this password. The result creates or changes the user. */
+  /** Checks that a user can get this password. Running the result creates or changes the user. */
   Runnable preparePassword(String user, String password);
 
-  /** The same for dropping a user or role with its grants. */
+  /** Checks that a user or role can be dropped. Running the result drops it with its grants. */
   Runnable prepareDrop(String name);
 }

@@ -12,7 +12,10 @@ public interface StoreErasures {
   /** Erases the rows with these first values of the primary key, and what depends on them. */
   List<ErasureEffect> erase(TableSpec table, Key values, boolean isPreview);
 
-  /** Returns once all nodes know the subject. A range has all rows, or is a stored prefix. */
+  /**
+   * Creates a subject, and returns once all nodes know it. Each range is either all rows of its
+   * table, or a prefix of stored keys.
+   */
   void createSubject(String name, String wrappingKey, SetMultimap<TableSpec, ScanRange> rows);
 
   void eraseSubject(String name);

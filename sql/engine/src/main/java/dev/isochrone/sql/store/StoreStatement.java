@@ -3,8 +3,9 @@ package dev.isochrone.sql.store;
 import java.util.function.Supplier;
 
 /**
- * A statement of a {@link StoreTransaction}: its snapshot, its hidden writes and its attempts.
- * Statements that follow each other share one object, and each nested one has its own.
+ * A statement of a {@link StoreTransaction}. It has a snapshot, can hide its own writes from its
+ * reads, and can run again after a conflict; each such run is an <b>attempt</b>. Statements that
+ * follow each other share one object, and each nested one has its own.
  */
 public interface StoreStatement {
   /** Begins the next statement or attempt. With READ COMMITTED, it gets a new snapshot. */
@@ -13,8 +14,9 @@ public interface StoreStatement {
   Snapshot snapshot();
 
   /**
-   * Runs work whose reads without a guard don't see what it writes. Calls can nest: the inner work
-   * sees what the outer one has written so far.
+   * Runs work whose plain reads ({@code Guard.NONE}) don't see what it writes. So {@code INSERT
+   * INTO t SELECT * FROM t} does not read its own rows. Calls can nest: the inner work sees what
+   * the outer one has written so far.
    */
   <T> T hideWrites(Supplier<T> work);
 

@@ -11,7 +11,10 @@ import java.util.function.Predicate;
 
 /** A table in a {@link StoreTransaction}: its rows, and what only the store can do with them. */
 public interface StoreTable extends TableRows {
-  /** An entry of one of its unique indexes that may be outdated, if finding it takes no request. */
+  /**
+   * Looks for an entry of one of the table's unique indexes without a request to another node. The
+   * entry may be outdated.
+   */
   Optional<Row> guessEntry(TableSpec entries, Key key);
 
   /** Whether the partitions have the table's rows as the transaction sees them. */
@@ -20,7 +23,10 @@ public interface StoreTable extends TableRows {
   /** Runs a fragment over its rows. It needs {@link #canCompute} for all tables of the fragment. */
   Computation.Pages compute(Computation computation);
 
-  /** Whether it can give back single locks, and the mode NONE takes no lock. */
+  /**
+   * Whether the transaction can release single row locks of this table. If it can, locking in the
+   * mode {@code NONE} also takes no lock.
+   */
   boolean canUnlock();
 
   /**
@@ -36,10 +42,11 @@ public interface StoreTable extends TableRows {
   void onKeysChanged(List<Key> former);
 
   /**
-   * Prepares the search for the children of rows that the transaction has locked and removed. With
-   * the guard that it returns, reads find all children, and no further one survives the commit.
+   * Prepares the search for the children of rows that the transaction has locked and removed. Reads
+   * with the returned guard find all children, and the commit fails if a further child has arrived.
    *
-   * @param hasOrphans searches again with a guard, if the commit is in doubt
+   * @param hasOrphans the commit calls it if it can't rule out a further child. It searches again
+   * with the given guard, and returns whether it has found one
    */
   Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans);
 

@@ -31,11 +31,11 @@ public interface StoreTransaction {
   /**
    * How a transaction runs.
    *
-   * @param isReadCommitted whether each statement has a snapshot of its own; otherwise all reads
-   *     are validated
-   * @param level that of reads; unless it is strong, the transaction can't write
+   * @param isReadCommitted whether each statement has a snapshot of its own. Otherwise the commit
+   * validates all reads: it fails if their rows have changed
+   * @param level the read level; unless it is strong, the transaction can't write
    * @param isSingleStatement whether it ends after one statement, so it may use tables that are not
-   *     transactional
+   * transactional
    * @param isOneRead whether it only gets rows once, so it needs no snapshot
    * @param isDump whether it may read tables that are not transactional outside its snapshot
    */
@@ -86,7 +86,10 @@ public interface StoreTransaction {
 
   record Row(Key key, Document document) {}
 
-  /** Sets what gets the table's id and the size of each page of a scan. It may throw. */
+  /**
+   * Sets a listener that gets the table's id and the size of each page that a scan fetches. The
+   * listener may throw.
+   */
   default void countPagesBy(ObjLongConsumer<Integer> counter) {}
 
   /** The next version of a row. Without a document, it deletes the row. */
@@ -101,7 +104,10 @@ public interface StoreTransaction {
       return new Write(key, Optional.empty());
     }
 
-    /** Encodes the document, which keeps its bytes for the store. */
+    /**
+     * Estimates the size of the write. That encodes the document, which caches its bytes for the
+     * store.
+     */
     public int estimateBytes() {
       try {
         return KEY_BYTES_ESTIMATE
@@ -143,15 +149,21 @@ public interface StoreTransaction {
   <T> T nest(Supplier<T> work);
 
   /**
-   * Locks new keys and the keys of their parents at once, if that needs no wait and shows no error.
-   * It only saves the requests of the statement's later locks, which are checked and audited.
+   * Locks new keys and the keys of their parents in one request, if that needs no wait and shows no
+   * error. This is only an optimization: the statement still asks for each lock later, which is
+   * checked and audited, but then needs no request.
+   *
+   * @param fresh the keys of the rows and entries that are about to be inserted
    */
   void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents);
 
   /** Limits each later wait for a lock. Zero means no limit. */
   void setLockTimeout(Duration timeout);
 
-  /** Empty until an upgrade is final. Then all writes of multi-master tables go there. */
+  /**
+   * The access to multi-master tables, through which all their writes must go. Empty until an
+   * upgrade is final.
+   */
   Optional<MultiMasterStore> multiMaster();
 
   /**
@@ -175,7 +187,7 @@ public interface StoreTransaction {
   /** The round trips between regions so far. */
   int roundTrips();
 
-  /** Adds the requests from now on to these figures, or to none. */
+  /** Counts all further requests in this {@code Traffic}. An empty one ends the counting. */
   void measure(Optional<Traffic> traffic);
 
   /** False after a failure that no savepoint undoes, such as a serializable conflict. */

@@ -9,8 +9,10 @@ import java.util.List;
 /**
  * All tables at one moment, without dropped ones and the hidden tables of loads.
  *
- * @param version grows with each change
- * @param all the values of a {@link SharedMap}, or else each change costs a pass over them
+ * @param version grows with each change. It is -1 for tables that include a session's temporary
+ * tables or uncommitted DDL
+ * @param all should be the values of a {@link SharedMap}, or else each change costs a pass over
+ * them
  */
 public record StoredTables(long version, List<TableSpec> all, Border border) {
   public StoredTables(long version, List<TableSpec> all) {
@@ -25,7 +27,10 @@ public record StoredTables(long version, List<TableSpec> all, Border border) {
     return new SqlTables(all).inUse(ids);
   }
 
-  /** Other tables, which share the unchanged ones with these. */
+  /**
+   * Returns a copy with some tables added, replaced or dropped. It shares the unchanged tables with
+   * this object.
+   */
   public StoredTables with(
       long otherVersion, Collection<TableSpec> puts, Collection<Integer> droppedIds) {
     SharedMap<Integer, TableSpec> tables = byId();

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of tables.
+ * A set of creations, changes and drops of tables, which take effect together.
  *
- * @param created their ids are ignored
- * @param changed by their ids: the name, further declared columns, and attributes. A {@linkplain
- *     Store#keptTables kept} table among them is undropped
+ * @param basis the tables from which the change was computed
+ * @param created new tables, whose ids are ignored
+ * @param changed new forms of existing tables, matched by id. They can have another name, further
+ * declared columns, and other attributes. A {@linkplain Store#keptTables kept} table among them is
+ * undropped
  */
 public record TableChange(
     StoredTables basis, List<TableSpec> created, List<TableSpec> changed, List<TableSpec> dropped) {

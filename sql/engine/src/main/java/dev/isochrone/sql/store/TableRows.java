@@ -22,11 +22,15 @@ public interface TableRows {
   /**
    * Locks rows, and returns them in the order of the keys. It may use a stronger mode.
    *
-   * @param onLocked the rows for which it does not wait are skipped
+   * @param onLocked whether to wait for a row that another transaction holds. Without a wait, the
+   * row is returned as skipped
    */
   List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked);
 
-  /** Puts or deletes rows in this order. After an exception, the first of them may be written. */
+  /**
+   * Puts or deletes rows in this order. After an exception, some of the first writes may have taken
+   * effect.
+   */
   void write(List<Write> writes);
 
   /** Whether the running work of {@link StoreStatement#hideWrites} has written a row. */

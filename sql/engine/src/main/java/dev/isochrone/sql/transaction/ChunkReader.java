@@ -30,12 +30,19 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Puts large values back into the stored rows of one table; see {@link Chunks}. */
+/**
+ * Puts large values back into the stored rows of one table. A row that is too large to store keeps
+ * only references to its long values, and the values are split into <b>chunks</b>: further rows of
+ * the same table. See {@link Chunks}.
+ */
 public final class ChunkReader {
   private static final int CHUNKS_PER_GET = TransactionLimits.ANSWER_BYTES_MAX / Chunks.BYTES;
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
-  /** The bytes that this process reads at once. No statement counts a row before it is whole. */
+  /**
+   * Limits the bytes of large values that this process reads at once. No statement's memory counts
+   * a row before it is whole.
+   */
   private static final Semaphore UNDER_WAY =
       new Semaphore(
           Math.max(Chunks.ROW_BYTES_MAX, Ints.saturatedCast(Runtime.getRuntime().maxMemory() / 16)),
@@ -46,7 +53,10 @@ public final class ChunkReader {
   private final Guard guard;
   private final Function<List<Key>, List<Optional<Document>>> source;
 
-  /** Takes the guard with which the rows are read. The lock of a row covers its chunks. */
+  /**
+   * Creates a reader for rows that were read with this guard. Chunks are never locked themselves,
+   * because the lock of a row covers its chunks.
+   */
   public ChunkReader(SqlTransaction transaction, TableSpec table, Guard guard) {
     this(
         transaction,
@@ -55,7 +65,7 @@ public final class ChunkReader {
         transaction.table(table).chunkSource(guard == Guard.LOCK ? Guard.CLOSED : guard));
   }
 
-  /** The same for chunks from another source. */
+  /** Creates a reader that gets the chunks from this source. */
   public ChunkReader(
       SqlTransaction transaction,
       TableSpec table,
@@ -67,19 +77,28 @@ public final class ChunkReader {
     this.source = source;
   }
 
-  /** The whole rows of a scan, which returns chunks as rows. */
+  /**
+   * Turns a scan of stored rows into whole rows. It drops the chunks, which a scan returns like any
+   * other row.
+   */
   public Iterator<Row> read(Iterator<Row> stored) {
     return Iterators.transform(
         Iterators.filter(stored, row -> !Chunks.isChunk(table, row.key())),
         row -> new Row(row.key(), read(row.key(), row.document())));
   }
 
-  /** A whole row. A read without a snapshot can meet chunks of another version, and runs again. */
+  /**
+   * Returns a row with its large values. A read without a snapshot can meet chunks of another
+   * version. It then fails with a conflict, so that its statement runs again.
+   */
   public Document read(Key key, Document stored) {
     return find(key, stored).orElseThrow(this::missing);
   }
 
-  /** Empty if a chunk is missing. A check of presence needs no large values, and gets nulls. */
+  /**
+   * Returns a row with its large values, or empty if a chunk is missing. With {@code
+   * Guard.PRESENCE} the large values are nulls, because a check that the row exists needs none.
+   */
   public Optional<Document> find(Key key, Document stored) {
     List<Chunks.Reference> references = Chunks.references(stored);
     if (references.isEmpty()) {

@@ -32,7 +32,10 @@ public final class ChunkWriter {
   /** The tag and the length of such a value. */
   private static final int HEADER_BYTES = 5;
 
-  /** Shorter values stay in their row, and with them all that a key could have. */
+  /**
+   * Shorter values stay in their row. That includes every value that is short enough to be part of
+   * a key.
+   */
   private static final int VALUE_BYTES_MIN = 16 << 10;
 
   private final SqlTransaction transaction;
@@ -45,7 +48,10 @@ public final class ChunkWriter {
     this.batcher = new WriteBatcher(transaction.table(table));
   }
 
-  /** Writes a row under the keys of its replicas. */
+  /**
+   * Writes a row under each of its keys. A row of a global table has one key in each home, its
+   * replicas; any other row has one key.
+   */
   public void put(List<Key> replicas, Document document) {
     Optional<Document> before = findLarge(replicas);
     replicas.forEach(key -> put(new Row(key, document), before));
@@ -76,8 +82,9 @@ public final class ChunkWriter {
   }
 
   /**
-   * Without a definition, writes of gRPC would bypass this class. Multi-master rows would conflict
-   * apart from their chunks.
+   * Whether the table can store chunks. It needs an SQL definition, or writes of gRPC would bypass
+   * this class. It must not be multi-master, where a row and its chunks would conflict separately.
+   * And its key needs room for a further column.
    */
   private boolean canHaveChunks() {
     return table.attributes().hasDefinition()
@@ -86,7 +93,10 @@ public final class ChunkWriter {
         && transaction.store().isOn(FormatFeature.LARGE_VALUES);
   }
 
-  /** The present version of a row, if it may have references. */
+  /**
+   * Reads the present version of a row, if the transaction has seen it with large values. Only such
+   * a row can have old chunks.
+   */
   private Optional<Document> findLarge(List<Key> replicas) {
     Set<Key> large = transaction.largeRows();
     if (large.isEmpty() || Collections.disjoint(large, replicas)) {
@@ -96,7 +106,10 @@ public final class ChunkWriter {
     return transaction.table(table).get(replicas.subList(0, 1), Guard.LOCK).get(0);
   }
 
-  /** Returns the row with references. */
+  /**
+   * Writes the chunks of a row's large values, except those that are {@code present} already.
+   * Returns the row with references in place of the values.
+   */
   private Row putChunks(Row row, List<Chunks.Reference> present) throws FormatException {
     SortedMap<String, Value> references = new TreeMap<>();
     for (var large : encodeLarge(row.document()).entrySet()) {

@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan of a writing statement, which the commit would have to validate. If it becomes too long
- * for that, it closes its table, begins again, and skips the rows that it has returned.
+ * A scan whose rows the commit would have to validate, in a statement that writes. A commit can
+ * validate only a limited number of rows. If the scan reaches that limit, it lifts it, usually by
+ * closing the table to other writers. It then scans again, and skips the rows that it has returned.
  */
 final class ClosingScan extends AbstractIterator<Row> {
   private static final int ROWS_PER_CHECK = 256;

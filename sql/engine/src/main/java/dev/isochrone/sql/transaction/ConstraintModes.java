@@ -8,6 +8,7 @@ import java.util.Optional;
 public final class ConstraintModes {
   static final ConstraintModes INITIAL = new ConstraintModes(Optional.empty(), Map.of());
 
+  /** Whether {@code SET CONSTRAINTS ALL} has deferred the constraints; empty if it has not run. */
   private final Optional<Boolean> ofAll;
   private final Map<ConstraintId, Boolean> ofNamed;
 

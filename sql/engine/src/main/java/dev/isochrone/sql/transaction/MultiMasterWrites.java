@@ -18,7 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The {@link UnsentRows} of a transaction, and their commit. Not thread-safe. */
+/**
+ * The writes of a transaction to multi-master tables, and their commit. Each table's writes wait in
+ * an {@link UnsentRows}. They can't commit atomically, so they are sent in batches after the rest
+ * of the transaction. Not thread-safe.
+ */
 final class MultiMasterWrites {
   private final Workspace workspace;
   private final StoreTransaction transaction;
@@ -38,7 +42,13 @@ final class MultiMasterWrites {
         .map(store -> tables.computeIfAbsent(table.id(), id -> new UnsentRows(store, workspace)));
   }
 
-  /** Commits the rest of the transaction first, because only that can fail as a whole. */
+  /**
+   * Commits the rest of the transaction, and then sends the multi-master rows. The rest goes first,
+   * because only its commit can fail without any effect.
+   *
+   * @param allowsParts whether the commit may consist of several writes that are not atomic
+   * together
+   */
   void commitAfter(boolean allowsParts, Runnable commitRest) {
     Map<Table, UnsentRows> written = tables.isEmpty() ? Map.of() : findWritten();
     if (written.isEmpty()) {
@@ -77,7 +87,10 @@ final class MultiMasterWrites {
     store.send(phases, hasRest, isOnlyBatch);
   }
 
-  /** A table that was dropped has taken its rows along, unless another session dropped it. */
+  /**
+   * Returns the written tables with their present definitions. It leaves out a table that this
+   * transaction has dropped, and fails if another session has dropped one.
+   */
   private Map<Table, UnsentRows> findWritten() {
     Map<Table, UnsentRows> written = new LinkedHashMap<>();
     Maps.filterValues(tables, rows -> !rows.isEmpty())

@@ -59,7 +59,10 @@ final class Patches {
     }
   }
 
-  /** The difference may not fit a long, so it is {@code to + ~from + 1}. */
+  /**
+   * Returns amounts that add up to {@code to - from}. That difference may not fit a long, so they
+   * are {@code to}, {@code ~from} and 1.
+   */
   private static List<Value> amounts(long from, long to) {
     return from == to
         ? List.of()

@@ -21,9 +21,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of constraints that a transaction still owes. They are due at the end of their
- * statement, or at the commit if they are deferred. Their rows form one log, which spills. All else
- * is an immutable {@link State}, so a savepoint costs nothing. Not thread-safe.
+ * The checks of constraints that a transaction still owes, for example that the parent of a new row
+ * exists. They are due at the end of their statement, or at the commit if they are deferred.
+ * Deferred triggers wait here, too. Not thread-safe.
+ *
+ * <p>A {@code Check} names a constraint and what to test, and is <b>open</b> while it has unchecked
+ * rows. The rows of all checks form one log, which can spill to disk. Each row begins with the
+ * <b>tag</b> of its check, which is the log position of that check's first unchecked row.
+ *
+ * <p>Everything but the log is an immutable {@link State}. So a savepoint only keeps the state, and
+ * a rollback restores it and truncates the log.
  */
 public final class PendingChecks {
   private static final int ATTEMPTS_MAX = 20;
@@ -75,9 +82,8 @@ public final class PendingChecks {
   /**
    * What a rollback restores.
    *
-   * @param size that of the log
-   * @param open for each check, the position of its first row that is not checked yet. That is also
-   *     the tag of its later rows
+   * @param size the number of rows in the log
+   * @param open the open checks, each with its tag
    */
   record State(long size, ImmutableMap<Check, Long> open, ConstraintModes modes) {}
 
@@ -93,13 +99,13 @@ public final class PendingChecks {
     void runDue();
   }
 
-  /** Each row begins with the tag of its check. The runner defines the rest. */
+  /** The rows to check. Each begins with the tag of its check, and the runner defines the rest. */
   private record Log(Runner runner, Memory memory, RowSpool rows) {}
 
   private final SqlTransaction transaction;
   private State state = new State(0, ImmutableMap.of(), ConstraintModes.INITIAL);
 
-  /** Null until the first row, so never while a check is open. */
+  /** Null until the first row is added. So it is never null while a check is open. */
   private @Nullable Log log;
 
   PendingChecks(SqlTransaction transaction) {
@@ -162,7 +168,10 @@ public final class PendingChecks {
     return requireNonNull(log).rows();
   }
 
-  /** Runs the checks that become due, as a statement of their own that repeats after conflicts. */
+  /**
+   * Changes which constraints are deferred. It runs the checks and triggers that become due, as
+   * statements of their own that are repeated after conflicts.
+   */
   public void setModes(ConstraintModes modes) {
     Predicate<Check> isDueTrigger =
         check -> check.kind() == Kind.TRIGGER && !modes.isDeferred(check);
@@ -175,7 +184,10 @@ public final class PendingChecks {
     }
   }
 
-  /** Triggers and moves write rows, so each attempt has a savepoint. */
+  /**
+   * Runs a statement, and repeats it after conflicts. Each attempt has a savepoint, because
+   * triggers and moves of children write rows.
+   */
   private void repeat(Runnable statement) {
     for (int attempt = 1; ; attempt++) {
       transaction.statement().renew();
@@ -201,13 +213,20 @@ public final class PendingChecks {
     return has(this::isDue);
   }
 
+  /**
+   * Whether a check should run now. Children follow a moved parent as soon as no outer statement
+   * needs their keys. Other checks are due unless they are deferred.
+   */
   public boolean isDue(Check check) {
     return check.kind() == Kind.MOVED_PARENT
         ? transaction.workspace().nesting().canMoveRows()
         : !modes().isDeferred(check);
   }
 
-  /** Runs the checks that are not deferred, and moves the strays that they find. */
+  /**
+   * Runs the checks that are due. They also move the children that they find outside their parent's
+   * home.
+   */
   public void runDue() {
     while (hasDue()) { // A move can add checks.
       requireNonNull(log).runner().runDue();

@@ -24,8 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statement that an {@link SqlTransaction} is running. It adds the state of the workspace to a
- * {@link StoreStatement}, and like that serves all statements that follow each other.
+ * The statement that an {@link SqlTransaction} is running. It pairs a {@link StoreStatement} with
+ * the same state for the rows in the {@code Workspace}: which writes the statement's reads see, and
+ * what a further attempt after a conflict undoes. As in the store, statements that follow each
+ * other share one object, and a nested statement has its own.
  */
 public final class RunningStatement {
   /** What the attempts of a statement share, also with the statements within it. */
@@ -45,13 +47,16 @@ public final class RunningStatement {
   private final StoreStatement stored;
   private final @Nullable RunningStatement outer;
 
-  /** Stored rows that it has read ahead, by the ids of their tables. These are closed. */
+  /** Stored rows of closed tables that the statement has read ahead, by the ids of their tables. */
   private final Map<Integer, Map<Key, Optional<Document>>> prefetched = new HashMap<>();
 
   /** The workspace's mark when the statement began. */
   private long startMark;
 
-  /** Present exactly while the store hides writes, too. It is the same point in the workspace. */
+  /**
+   * The workspace's mark after which plain reads see no writes. It is present exactly while the
+   * store hides writes, too, and names the same point.
+   */
   private OptionalLong hiddenAfter = OptionalLong.empty();
 
   /** Whether it or an outer statement writes a permanent table. Only then do reads close tables. */
@@ -149,7 +154,10 @@ public final class RunningStatement {
     stored.endAttempts();
   }
 
-  /** Runs the statement again, if that is possible and gives it {@link UsedTable#readsNewest}. */
+  /**
+   * Throws a conflict that runs the statement again, if a table was closed after its snapshot and
+   * it can be repeated. The next attempt then has {@link UsedTable#readsNewest}.
+   */
   public void repeatIfOutdated(TableSpec table) {
     if (predatesClosing && canRepeat(table)) {
       throw repeatAfterClosing(List.of());
@@ -161,7 +169,10 @@ public final class RunningStatement {
     return attempts != null && transaction.stored().table(table).canUnlock();
   }
 
-  /** The conflict that ends this attempt. It needs {@link #canRepeat}. */
+  /**
+   * Returns the conflict that ends this attempt, and notes tables to close before the next one. It
+   * needs {@link #canRepeat}.
+   */
   SqlException repeatAfterClosing(List<TableSpec> tables) {
     requireNonNull(attempts).contended = tables;
     return SqlState.SERIALIZATION_FAILURE.error(

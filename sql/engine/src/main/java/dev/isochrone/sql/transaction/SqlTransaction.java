@@ -47,8 +47,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of SQL: a transaction of the store, a {@link Workspace} and {@link PendingChecks},
- * which commit and roll back together. The package has the overview. Not thread-safe.
+ * A transaction of SQL. It has three parts, which commit and roll back together:
+ *
+ * <ul>
+ * <li>A {@code StoreTransaction} locks and writes single rows. It has limits, and knows only
+ * committed definitions.
+ * <li>A {@link Workspace} keeps what the store can't take: DDL, temporary tables, and the rows of
+ * large transactions.
+ * <li>{@link PendingChecks} has the constraints that are still to be checked.
+ * </ul>
+ *
+ * <p>Statements reach rows through {@code table}. Before the store's limits are reached, {@code
+ * liftLimits} either stores the row locks, or closes tables to other writers. After that or after
+ * DDL, the commit is staged.
+ *
+ * <p>A <b>bounded</b> transaction uses only the first part; sequences, backfills and requests of
+ * gRPC use it. The package has the overview. Not thread-safe.
  */
 public final class SqlTransaction implements AutoCloseable {
   /**
@@ -78,21 +92,27 @@ public final class SqlTransaction implements AutoCloseable {
   private final MultiMasterWrites unsent;
   private final Set<Key> largeRows = new HashSet<>();
 
-  /** By id, with the definition of the last use. All definitions of a table share its use. */
+  /**
+   * The used tables by id, each with the definition of its last use. DDL can change a definition,
+   * but the table keeps its {@code UsedTable.Use}.
+   */
   private final Map<Integer, UsedTable> tables = new HashMap<>();
 
-  /** The innermost one. It belongs to the store's innermost statement. */
+  /** The innermost running statement. It belongs to the store's innermost statement. */
   private RunningStatement statement;
 
   /** If true, the workspace and the pending checks stay empty. Set before the first use. */
   private boolean isBounded;
 
-  /** Whether any of {@link #tables} is held. */
+  /** Whether the transaction has written or locked rows in any of {@link #tables}. */
   private boolean holdsRows;
 
   private boolean mustSurvive;
 
-  /** A commit may search for children again. If that closed a table, it would wait for itself. */
+  /**
+   * Whether the commit has begun. No table may be closed then: a commit may search for children
+   * again, and closing a table would wait for that very commit.
+   */
   private boolean isCommitting;
 
   public SqlTransaction(
@@ -116,7 +136,7 @@ public final class SqlTransaction implements AutoCloseable {
     return new SqlTransaction(store, stored, workspace, () -> Reach.ALL, checkCancelled);
   }
 
-  /** The same for a transaction that {@link #isBounded}. */
+  /** Begins a transaction of READ COMMITTED that {@link #isBounded}. */
   public static SqlTransaction beginBounded(
       Store store, WriteConcern concern, Runnable checkCancelled) {
     return bounded(store, beginInStore(store, concern, checkCancelled));
@@ -161,7 +181,10 @@ public final class SqlTransaction implements AutoCloseable {
     return mustSurvive;
   }
 
-  /** For its options and figures. Rows, statements and savepoints must pass this class. */
+  /**
+   * The store's transaction, for its options and figures only. Rows, statements and savepoints must
+   * go through this class.
+   */
   public StoreTransaction stored() {
     return stored;
   }
@@ -174,7 +197,7 @@ public final class SqlTransaction implements AutoCloseable {
     return store;
   }
 
-  /** Empty if it is bounded, so that no check can wait. */
+  /** The pending checks. Empty for a bounded transaction, which must run each check at once. */
   public Optional<PendingChecks> checks() {
     return isBounded ? Optional.empty() : Optional.of(checks);
   }
@@ -191,7 +214,10 @@ public final class SqlTransaction implements AutoCloseable {
     return statement;
   }
 
-  /** That of the running statement, through which reads must be announced. */
+  /**
+   * The snapshot of the running statement. Announce reads through {@code statement()}, and not
+   * here.
+   */
   public Snapshot snapshot() {
     return stored.statement().snapshot();
   }
@@ -224,7 +250,10 @@ public final class SqlTransaction implements AutoCloseable {
     return !(isStrong() && table.placement().locality().isHomed()) && store.hasCopy(table);
   }
 
-  /** See {@link StoreTransaction#lockAhead}. */
+  /**
+   * See {@link StoreTransaction#lockAhead}. It does nothing unless all tables have their rows and
+   * definitions in the store, and are far from the transaction's limits.
+   */
   public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
     long count =
         Iterables.size(Iterables.concat(Iterables.concat(fresh.values(), parents.values())));
@@ -236,6 +265,10 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
+  /**
+   * Throws if {@code isochrone.regions} is {@code local}, and using these ranges needs another
+   * region.
+   */
   void checkLocal(TableSpec table, List<ScanRange> ranges) {
     if (!reach.get().isLocal() || Temporary.has(table) || readsCopy(table)) {
       return;
@@ -254,6 +287,10 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
+  /**
+   * Whether parts of plans may run at the partitions. Other styles of dates and bytes than the
+   * default need a newer format level.
+   */
   boolean pushesDown() {
     return reach.get().pushesDown()
         && (reach.get().styles().equals(Styles.DEFAULT) || store.isOn(FormatFeature.SQL_OBJECTS));
@@ -273,7 +310,10 @@ public final class SqlTransaction implements AutoCloseable {
     mustSurvive |= table.attributes().survivesRegion();
   }
 
-  /** Only a transaction that writes or locks has limits. */
+  /**
+   * Whether reaching the limits may close a table now. Only a transaction that writes or locks rows
+   * has limits.
+   */
   boolean mayCloseTables() {
     return !isCommitting && (holdsRows || statement.isWriting());
   }
@@ -281,6 +321,8 @@ public final class SqlTransaction implements AutoCloseable {
   /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
   public void closeTable(Table table) {
     if (!workspace.close(table)) {
+      // The snapshot may be older than the closing. Validating moves a serializable snapshot to the
+      // present; with READ COMMITTED the statement only notes the fact.
       return;
     } else if (isValidated()) {
       stored.validate();
@@ -304,7 +346,11 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  /** Only a closed table protects a validated scan. Closing is also faster, if no writer minds. */
+  /**
+   * Whether stored locks can lift the limits, instead of closing these tables. They can't protect a
+   * validated scan, which needs a closed table. Closing is also faster, so it is preferred if no
+   * writer minds: if the transaction keeps writers out anyway, or all the tables are empty.
+   */
   private boolean canStoreLocks(List<Table> wanted) {
     return store.isOn(FormatFeature.STORED_LOCKS)
         && !isValidated()
@@ -343,13 +389,18 @@ public final class SqlTransaction implements AutoCloseable {
     for (Table table : wanted) {
       closeTable(table);
       if (!workspace.storesLocks() && isReplaceable(table)) {
+        // The new overlay replaces the table, so it must get the transaction's earlier writes.
         workspace.clear(table);
         table.specs().forEach(each -> table(each).write(table(each).stored().written()));
       }
     }
   }
 
-  /** Whether the table has no rows but those of this transaction, and none of them is hidden. */
+  /**
+   * Whether the commit can replace a table instead of patching it. The table must have no rows but
+   * those of this transaction, and the running statement must not be hiding its writes. A second
+   * transaction looks for committed rows.
+   */
   private boolean isReplaceable(Table table) {
     if (statement.hidesWrites() || Border.divides(table.spec())) {
       return false;
@@ -362,7 +413,11 @@ public final class SqlTransaction implements AutoCloseable {
     }
   }
 
-  /** Removes all rows of these tables. No other table may refer to them. */
+  /**
+   * Removes all rows of these tables. No other table may refer to them. Multi-master tables, and
+   * tables with few rows, have their rows deleted one by one. Otherwise the tables are closed, and
+   * the commit replaces them.
+   */
   public void truncate(Set<Table> all) {
     Set<Table> homed = Sets.filter(all, table -> table(table.spec()).unsent() == null);
     Sets.difference(all, homed).forEach(table -> deleteUnsent(table(table.spec())));
@@ -399,7 +454,10 @@ public final class SqlTransaction implements AutoCloseable {
     return Iterators.transform(Iterators.concat(scans), Row::key);
   }
 
-  /** Unlike {@code DELETE}, it also removes rows that have siblings. */
+  /**
+   * Deletes all rows of a multi-master table. Unlike {@code DELETE}, it also removes rows that have
+   * siblings.
+   */
   private static void deleteUnsent(UsedTable table) {
     Iterators.partition(keysOf(List.of(table), Guard.NONE), TRUNCATED_ROWS_MAX)
         .forEachRemaining(keys -> {
@@ -480,6 +538,8 @@ public final class SqlTransaction implements AutoCloseable {
   private void commitInStages() {
     if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
       Set<Integer> held = idsOf(table -> table.use.isHeld);
+      // This format level can only replace tables. So it closes the written tables that are empty,
+      // which moves their rows into replacements.
       closeTables(store.tables().all().stream().filter(spec -> held.contains(spec.id())).toList());
     }
     workspace.commit(stored, idsOf(table -> table.use.isValidated));

@@ -42,7 +42,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a transaction has written to one multi-master table, and what it had read of these rows. No
  * home could lock or prepare them, so they wait here until the commit sends them as plain writes.
- * All of it is in the workspace, so it spills to disk and follows savepoints. Not thread-safe.
+ *
+ * <p>Three sets of private rows have the same keys: {@code written} has the new documents, {@code
+ * read} the documents that the transaction saw before, and {@code bases} the versions of those.
+ * From them the commit derives each write's condition, and for a table with the policy {@code
+ * merge} the difference to send. All three are in the workspace, so they spill to disk and follow
+ * savepoints. Not thread-safe.
  */
 final class UnsentRows {
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -58,6 +63,7 @@ final class UnsentRows {
   /**
    * The versions that a write replaces.
    *
+   * @param context the token that names the versions which were read
    * @param at the packed time of the newest version; 0 if there is none
    */
   public record Basis(Bytes context, long at, long origin, boolean hasSiblings) {
@@ -92,8 +98,8 @@ final class UnsentRows {
   }
 
   /**
-   * Reads rows for a write. A statement reads each only once, because the commit subtracts what the
-   * statement has seen.
+   * Reads rows for a write, and remembers what it has seen. A statement reads each row only once,
+   * because the commit sends the difference between the new row and the row that the statement saw.
    */
   List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys, long statementMark) {
     return overlay()
@@ -123,7 +129,10 @@ final class UnsentRows {
     return read.find(key, Scratch.NEWEST).flatMap(Write::document);
   }
 
-  /** Empty for a new row with a random key. */
+  /**
+   * The versions of a row that were read. Empty if the row was never read, as for a new row with a
+   * random key.
+   */
   private Optional<Basis> basis(Key key) {
     return bases.find(key, Scratch.NEWEST).flatMap(Write::document).map(row -> row.as(Basis.class));
   }
@@ -149,8 +158,8 @@ final class UnsentRows {
   }
 
   /**
-   * A row that is deleted and inserted again commits as a difference. Two such resets of 100 would
-   * give -100.
+   * Refuses to change a counter by deleting its row and inserting it again. The two writes would
+   * commit as one difference, so two concurrent resets from 100 to 0 would give -100.
    */
   private void checkNoReset(TableSpec table, Write write) {
     boolean isDeleted =
@@ -235,12 +244,14 @@ final class UnsentRows {
                 group.stream().mapToLong(Write::estimateBytes).sum()));
   }
 
+  /** The writes in key order, without deletions of rows that only this transaction has inserted. */
   private Iterator<Write> changes() {
     return Iterators.filter(
         written.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST),
         row -> row.document().isPresent() || before(row.key()).isPresent());
   }
 
+  /** Divides the changes into groups that have one partition key, and fit one request. */
   private Iterator<List<Write>> groups(Table table) {
     int columns = table.spec().partitionKeyColumns();
     PeekingIterator<Write> rows = Iterators.peekingIterator(changes());
@@ -264,6 +275,10 @@ final class UnsentRows {
     };
   }
 
+  /**
+   * Builds the write for a row. A new row must still be absent. An existing row must be unchanged
+   * if this batch is the whole commit; otherwise it only has to exist.
+   */
   private RowWrite toWrite(Table table, Write row, boolean isOnlyBatch) {
     TableSpec spec = table.spec();
     Optional<Document> before = before(row.key());
@@ -271,7 +286,8 @@ final class UnsentRows {
         row.document()
             .filter(after -> spec.placement().isMerging() && !needsPut(spec, before, after))
             .map(after -> Patches.between(table, before.orElse(Document.EMPTY), after));
-    // A version would let the writers of a busy counter fail each other.
+    // A patch that adds to a counter, or assigns no field, gets no condition on the version.
+    // Otherwise the writers of a busy counter would fail each other.
     boolean isAddition =
         patch
             .filter(
@@ -292,7 +308,10 @@ final class UnsentRows {
         patch);
   }
 
-  /** In a whole document, an absent field differs from null. No patch says that. */
+  /**
+   * Whether a merging row must be sent whole. In a table without declared columns, an absent field
+   * differs from a null, and no patch can remove a field or add a null.
+   */
   private static boolean needsPut(TableSpec table, Optional<Document> before, Document after) {
     Map<String, Value> old = before.orElse(Document.EMPTY).fields();
     return table.columns().isEmpty()

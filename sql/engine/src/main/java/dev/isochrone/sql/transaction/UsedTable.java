@@ -42,9 +42,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table in an {@link SqlTransaction}. It notes each use, closes the table before the store's
- * transaction would pass its limits, and then gives the request to the {@link #rows} of the table's
- * present kind. So a caller may keep it while the kind changes.
+ * A table in an {@link SqlTransaction}, through which statements read, lock and write its rows. It
+ * notes each use, and lifts the limits of the store's transaction before they are passed. It then
+ * gives the request to the {@link #rows} of the table's present kind:
+ *
+ * <ul>
+ * <li>An ordinary table uses the store's transaction.
+ * <li>A closed, new or temporary table keeps its writes in an {@code Overlay} of the workspace, and
+ * needs no row locks.
+ * <li>A patched table, in a transaction with stored locks, also has an overlay, but stays open.
+ * <li>A multi-master table keeps its writes in {@code UnsentRows}.
+ * </ul>
+ *
+ * <p>The kind is chosen for each request, so a caller may keep this object while the kind changes.
  */
 public final class UsedTable implements TableRows {
   /** What the transaction has done with a table, under any definition. */
@@ -53,7 +63,7 @@ public final class UsedTable implements TableRows {
     /** Whether rows were written or locked. */
     boolean isHeld;
 
-    /** Whether rows were read with a guard other than a lock. */
+    /** Whether rows were read with a {@code Guard} other than {@code NONE} and {@code LOCK}. */
     boolean isGuarded;
 
     /** Whether the store validates some of its rows, so that a staged commit must close it. */
@@ -149,7 +159,10 @@ public final class UsedTable implements TableRows {
     transaction.liftLimits(List.of(spec));
   }
 
-  /** Prepares a read or write of some rows or ranges. That may close the table. */
+  /**
+   * Notes a read or write of some rows or ranges before it happens. That may lift the transaction's
+   * limits, and close the table.
+   */
   private void onUse(List<ScanRange> ranges, Guard guard) {
     if (Temporary.has(spec)) {
       return;
@@ -163,6 +176,7 @@ public final class UsedTable implements TableRows {
     if ((guard != Guard.NONE || transaction.isValidated()) && spec.attributes().isTransactional()) {
       use.isValidated = true;
       use.isScanned |= guard == Guard.VALIDATE;
+      // Stored locks protect single rows only, so a validated read then needs a closed table.
       if (guard == Guard.VALIDATE && workspace.storesLocks()) {
         transaction.closeTables(List.of(spec));
       } else if (transaction.mayCloseTables()
@@ -172,7 +186,11 @@ public final class UsedTable implements TableRows {
     }
   }
 
-  /** Written tables close first, which leaves room for the parents of their rows. */
+  /**
+   * The size of the transaction at which a use of a table lifts the limits. It is lower for a
+   * written table, which leaves room for reading the parents of its rows without closing their
+   * tables.
+   */
   private static int rowsMax(boolean isHeld) {
     return isHeld ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
   }
@@ -269,7 +287,10 @@ public final class UsedTable implements TableRows {
         .toList();
   }
 
-  /** Gets the chunks of rows that are read with a guard, even if it is rewritten meanwhile. */
+  /**
+   * Returns a reader for the chunks of rows that are read with this guard. It keeps the table's
+   * present overlay, so it still finds the chunks if the table is rewritten meanwhile.
+   */
   Function<List<Key>, List<Optional<Document>>> chunkSource(Guard guard) {
     Overlay overlay = workspace.overlayOf(spec).orElse(null);
     if (overlay == null) {
@@ -286,7 +307,8 @@ public final class UsedTable implements TableRows {
     return unsent != null && unsent.keepSibling(spec, key, context, position);
   }
 
-  // The rest are methods of StoreTable. Each says when the store's answer is valid.
+  // The remaining methods pass calls on to StoreTable. Where the workspace has rows or definitions
+  // that the store does not know, they first check that the store's answer is valid.
 
   public Optional<Row> guessEntry(TableSpec entries, Key key) {
     return (isOrdinary() && transaction.table(entries).isOrdinary())
@@ -294,6 +316,11 @@ public final class UsedTable implements TableRows {
         : Optional.empty();
   }
 
+  /**
+   * Whether a fragment of a plan can run at the partitions. They must have the table's definition
+   * and rows as the statement sees them. It is also false if the scan may have to close the table,
+   * which only a scan at this node can do.
+   */
   public boolean canCompute() {
     return transaction.pushesDown()
         && !workspace.definitions().isEdited(spec)
@@ -320,6 +347,7 @@ public final class UsedTable implements TableRows {
     return !isClosed() && transaction.stored().table(spec).canUnlock();
   }
 
+  /** Releases row locks, except those of the rows that the overlay has written. */
   public void unlock(List<Key> keys) {
     if (canUnlock()) {
       Optional<Overlay> overlay = workspace.overlayOf(spec);
@@ -343,7 +371,8 @@ public final class UsedTable implements TableRows {
   }
 
   public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
-    // Before the commit, DDL may give the rows another layout.
+    // Later DDL of this transaction may replace either table, and give its rows another layout. The
+    // commit then does not search again.
     Predicate<Guard> isUnreplaced =
         any -> !workspace.hasAllRows(spec) && !workspace.hasAllRows(children);
     return hasRowLocks() && transaction.table(children).hasRowLocks()
@@ -360,7 +389,11 @@ public final class UsedTable implements TableRows {
       this.overlay = overlay;
     }
 
-    /** The guard for the store's rows. */
+    /**
+     * Translates a read's guard into the guard for the stored rows below the overlay. Guarded and
+     * serializable reads see the present without validation, because no other transaction can write
+     * the table.
+     */
     Guard below(Guard guard) {
       return guard == Guard.NONE && (statement.hidesWrites() || !transaction.isValidated())
           ? guard

@@ -9,8 +9,10 @@ import java.util.Arrays;
 
 /**
  * Compares the entries that an index should have with those that it has, in any order and in
- * constant memory. Their keys divide them into groups, and each group has a sum of hashes. A
- * difference hides with a chance of 2^-64, and the salt keeps it from hiding twice.
+ * constant memory. The keys divide the entries into groups. Each group adds the hashes of the
+ * wanted entries, and subtracts those of the stored ones, so its sum is zero if they agree. A
+ * difference stays unnoticed with a chance of 2^-64, and a new salt keeps that from happening again
+ * in the next run.
  */
 final class EntrySums {
   private static final int GROUPS = 16_384;

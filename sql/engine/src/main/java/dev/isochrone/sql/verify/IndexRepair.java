@@ -39,7 +39,10 @@ record IndexRepair(Context context, Index index) {
   /** Writers wait for the rows that a waiting repair has locked already. */
   private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(5);
 
-  /** Gives rows their entries. Returns the rows whose unique values another row has. */
+  /**
+   * Writes the missing entries of the rows with these keys. Returns the rows whose unique values
+   * another row has.
+   */
   List<Key> add(List<Key> rows) {
     return inBatches(
         rows,
@@ -51,8 +54,9 @@ record IndexRepair(Context context, Index index) {
   }
 
   /**
-   * Removes those of these entries that still name a row without their values. It leaves a {@link
-   * EntryCodec#repairMark}, because an erasure can't compute such entries from the row's versions.
+   * Removes those of these entries that are unchanged, and whose row is still absent or has other
+   * values. For each it leaves a {@link EntryCodec#repairMark}, because an erasure can't compute
+   * such entries from the row's versions.
    */
   void remove(List<Row> entries) {
     List<Key> _ = inBatches(entries, ROWS_MAX, 1, this::remove);
@@ -83,7 +87,10 @@ record IndexRepair(Context context, Index index) {
     return new TableReader(transaction, context).get(index.table(), rows, Guard.LOCK);
   }
 
-  /** Commits the work for each batch, and joins the results. A conflict halves its batch. */
+  /**
+   * Commits the work for each batch, and joins the results. A batch that meets a conflict or a
+   * limit runs again in two halves.
+   */
   private <T> List<Key> inBatches(
       List<T> all, int size, int attempt, BiFunction<SqlTransaction, List<T>, List<Key>> work) {
     List<Key> results = new ArrayList<>();

@@ -41,7 +41,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks one table at one snapshot, in batches and without locks. Not thread-safe. */
+/**
+ * Checks the indexes or foreign keys of one table against its rows, and can repair the indexes. It
+ * reads one snapshot, in batches and without locks. Not thread-safe.
+ *
+ * <p>For indexes, a first pass sums up the entries that the rows should have and those that are
+ * stored, by groups of keys ({@code EntrySums}). Only if a group differs, further passes look up
+ * its entries one by one, to find the missing and the surplus ones.
+ */
 public final class Verification {
   /** Bounds the entries whose rows are in memory at once. */
   private static final int ENTRIES_MAX = 500;
@@ -69,7 +76,10 @@ public final class Verification {
         : List.of();
   }
 
-  /** Checks the valid foreign keys of a child. It trusts the indexes of the parents. */
+  /**
+   * Checks that the table's rows have parents for all its valid foreign keys. It trusts the indexes
+   * of the parents.
+   */
   public static List<Finding> ofForeignKeys(Context context, Table table) {
     return hasForeignKeys(table)
         ? new Verification(context, table, /* repairs= */ false).run(Verification::checkForeignKeys)
@@ -145,6 +155,7 @@ public final class Verification {
     sums.forEach((index, own) -> scan(index.entries().spec()).forEachRemaining(own::subtract));
     sums.values().removeIf(EntrySums::isBalanced);
     if (!sums.isEmpty()) {
+      // The second pass over the rows reports these findings again.
       findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE); // It recurs.
       forEachBatch(rows ->
           sums.forEach(
@@ -165,6 +176,10 @@ public final class Verification {
         .forEachRemaining(wanted -> compareEntries(index, wanted));
   }
 
+  /**
+   * Looks up entries that the index should have. An entry that differs is reported as missing, or
+   * as a duplicate if it rightly names another row.
+   */
   private void compareEntries(Index index, List<Row> wanted) {
     TableSpec spec = index.entries().spec();
     List<Optional<Document>> stored =
@@ -193,7 +208,11 @@ public final class Verification {
     missing.forEach(row -> report(index.name(), Problem.MISSING, row));
   }
 
-  /** An index shares its hidden table with its claims. */
+  /**
+   * Finds the stored entries that no row accounts for. An index shares its hidden table with its
+   * claims, so each kind is checked separately. Claims that a deletion may leave behind are no
+   * error.
+   */
   private void findSurplus(Index index, List<Row> entries) {
     for (Index each : index.withClaims()) {
       if (!IndexWriter.mayLeaveBehind(each)) {
@@ -225,7 +244,10 @@ public final class Verification {
         .toList();
   }
 
-  /** Counts a row at the first home that has it. */
+  /**
+   * Reports the rows of a global table whose replicas differ between its homes. The scan meets a
+   * row once in each home, so it counts only at the first home that has it.
+   */
   private void compareReplicas(List<Key> keys) {
     var byRow =
         Lists.partition(

@@ -47,9 +47,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query of a continuous view, divided at its groups. Rows of the source become <em>shares</em>
- * of groups. Shares add up and subtract, and their sum becomes the group's row. Without grouping,
- * each row of the source is a group, and its share is its row of the view.
+ * The query of a continuous view, split at its {@code GROUP BY} so that changes of the source table
+ * can be applied one by one. Rows of the source become <em>shares</em> of groups. Shares can be
+ * added and subtracted, and their sum gives the group's row of the view.
+ *
+ * <p>Take {@code SELECT country, sum(total) FROM sales GROUP BY country}. A French sale of 10 is a
+ * share of the group France, with the sum 10 and one row. Inserting the sale adds that share, and
+ * deleting it subtracts the share.
+ *
+ * <p>Without grouping, each row of the source is its own group, and its share is its row of the
+ * view.
  */
 public final class Incremental {
   private static final Set<String> AGGREGATES = Set.of("count", "sum", "avg");
@@ -57,6 +64,7 @@ public final class Incremental {
   /**
    * What some rows contribute to a group.
    *
+   * @param group a hash of the keys, which is also the key of the group's row in the view
    * @param values with grouping, the states of the aggregates; the last one counts the rows
    */
   record Share(UUID group, List<@Nullable Object> keys, List<@Nullable Object> values) {}
@@ -67,9 +75,12 @@ public final class Incremental {
   private final TableScan scan;
   private final Optional<Aggregate> grouping;
 
-  /** Gives the keys and then the values of shares. */
+  /**
+   * The part of the query that computes shares. Each output row has the keys, and then the values.
+   */
   private final Node shares;
 
+  /** The optimized plan of {@code shares}, for reading the whole source. */
   private final Node planned;
   private final int slotCount;
 
@@ -104,6 +115,7 @@ public final class Incremental {
       throw refusal("a partitioned table");
     }
     this.scan = source;
+    // Without grouping, the share's key is the source row's key, the last output of the scan.
     this.shares =
         grouping
             .<Node>map(Aggregate::firstPhase)
@@ -120,7 +132,10 @@ public final class Incremental {
     return node instanceof Filter filter ? filter.input() : node;
   }
 
-  /** The number of its rows tells when a group ends. */
+  /**
+   * Checks that the aggregates can be subtracted, and appends a {@code count(*)}. That count tells
+   * when a group has lost its last row.
+   */
   private static Aggregate withCount(Aggregate groups, Binding binding) {
     for (AggregateCall call : groups.calls()) {
       Type result = call.call().type();
@@ -157,6 +172,10 @@ public final class Incremental {
     }
   }
 
+  /**
+   * Whether a call depends on the present time: {@code age} with one argument, or a function
+   * without arguments, such as {@code now()}. {@code count(*)} is the exception.
+   */
   private static boolean readsClock(Scalar.Call call) {
     String name = call.routine().name();
     return call.operands().size() == (name.equals("age") ? 1 : 0) && !name.equals("count");
@@ -175,18 +194,19 @@ public final class Incremental {
     return grouping.filter(groups -> !groups.keys().isEmpty()).isPresent();
   }
 
+  /** Whether the view must store the sums of shares, which it does if it aggregates. */
   boolean hasState() {
     return grouping.isPresent();
   }
 
-  /** One share for each group, of all rows of the source. */
+  /** Reads the whole source, and returns one share for each group. */
   Iterator<Share> sharesOfAll() {
     Execution run = new Execution(withClock, new Object[0], slotCount);
     Scans.of(planned).announce(run);
     return shares(planned, run);
   }
 
-  /** The same of these rows of the source. */
+  /** Returns one share for each group among these rows of the source. */
   Iterator<Share> sharesOf(Iterator<@Nullable Object[]> rows) {
     Execution run = new Execution(context, new Object[0], slotCount);
     return shares(
@@ -213,7 +233,10 @@ public final class Incremental {
     };
   }
 
-  /** Keys that are equal have the same encoding in an index, even 1.0 and 1.00. */
+  /**
+   * Hashes the keys of a group into its id. It uses their encoding in an index, which is the same
+   * for equal keys, even for 1.0 and 1.00.
+   */
   private UUID groupOf(List<@Nullable Object> keys) {
     ByteWriter out = new ByteWriter();
     for (int i = 0; i < keys.size(); i++) {
@@ -225,6 +248,7 @@ public final class Incremental {
               : Key.of(KeyValues.encode(shares.outputs().get(i).type(), key)));
     }
     ByteBuffer hash = ByteBuffer.wrap(Hashing.sha256().hashBytes(out.toBytes().shared()).asBytes());
+    // The set bit keeps the id from being zero, which is the key of the Progress row.
     return new UUID(hash.getLong() | 1, hash.getLong());
   }
 
@@ -247,13 +271,17 @@ public final class Incremental {
     return rows.next() ? Optional.of(run.evaluate(query.outputs())) : Optional.empty();
   }
 
+  /** Returns a chain of operators with its first operator of a kind replaced by another. */
   private static Node replace(Node node, Class<? extends Node> kind, Node other) {
     return kind.isInstance(node)
         ? other
         : node.withFirstInput(replace(node.inputs().get(0), kind, other));
   }
 
-  /** Adds states to others, or with the sign -1 subtracts them. A state is null without values. */
+  /**
+   * Returns {@code states + sign * others}, for each aggregate. A state is null if it has no values
+   * yet, and an empty {@code states} counts as all null.
+   */
   static List<@Nullable Object> add(List<?> states, List<?> others, int sign) {
     List<@Nullable Object> sums = new ArrayList<>();
     for (int i = 0; i < others.size(); i++) {

@@ -21,9 +21,11 @@ import java.util.UUID;
  * the view's rows, so no change counts twice. Its lock lets one writer at a time change the view.
  *
  * @param moment the rows are the query's result as of this time
- * @param token that of the source's feed; empty until the first step after a refresh
- * @param sourceId the id of a continuous view's source, which a load changes
- * @param lineage see {@link Store#lineage}
+ * @param token where to continue in the feed of the source table; empty until the first step after
+ * a refresh
+ * @param sourceId the id of a continuous view's source table. A load changes that id, and the view
+ * then needs a refresh
+ * @param lineage see {@link Store#lineage}. If it changes, the view needs a refresh, too
  */
 public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lineage) {
   /** No group has this id. */

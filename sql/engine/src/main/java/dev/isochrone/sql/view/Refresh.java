@@ -60,6 +60,8 @@ public final class Refresh {
     authorize(context, table);
     Refresh refresh = new Refresh(library, context, table);
     Protection protection = table.object().protection();
+    // The query runs with the rights of the view's owner, unless a node itself keeps a continuous
+    // view current.
     if (protection.has(Flag.OWNED)
         && !(refresh.view.isContinuous() && context.authority().isNode())) {
       context.authority().runConfined(protection.owner(), refresh::replaceRows);
@@ -79,15 +81,15 @@ public final class Refresh {
   }
 
   /**
-   * Nodes advance a continuous view with their own rights, but only while its owner may read its
-   * source.
+   * Throws unless the owner of a continuous view may read all of its source. Nodes advance such a
+   * view with their own rights, so they must check that.
    */
   public static void checkOwnerReads(Context context, Table view, Table source) {
     Roles roles = context.authority().roles();
     String owner = view.object().protection().owner();
     Guarded newest = Guarded.of(roles.schema().objectWithOid(source.oid()).orElse(source.object()));
-    // The rights of other owners, such as those of their groups, are known only while they are
-    // connected.
+    // Only owners that the cluster knows can be checked. The rights of others, such as those from
+    // the groups in their tokens, are known only while they are connected.
     boolean isKnown =
         roles.definition(owner).isDeclared() || roles.access().policy().users().containsKey(owner);
     Actor actor = context.authority().actor(owner);
@@ -102,6 +104,7 @@ public final class Refresh {
 
   private void replaceRows() {
     checkSources(context, table);
+    // The lock of the progress keeps other writers of the view out.
     var _ = Progress.read(transaction, view, Guard.LOCK);
     transaction.statement().renew();
     transaction.truncate(Set.of(table));
@@ -133,7 +136,10 @@ public final class Refresh {
     fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lineage).toRow()));
   }
 
-  /** The sources can change after the view's creation, when a view between them is replaced. */
+  /**
+   * Checks that the view keeps the rows of its source tables in their residency domains. Each
+   * refresh checks again, because replacing a plain view in the query can change the sources.
+   */
   public static void checkSources(Context context, Table table) {
     List<Table> sources =
         List.copyOf(

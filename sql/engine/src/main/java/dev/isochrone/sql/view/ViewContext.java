@@ -13,7 +13,12 @@ final class ViewContext extends StoredContext {
   private final ZoneId timeZone;
   private final boolean hasClock;
 
-  /** A fragment needs the clock, because it takes the transaction's start along. */
+  /**
+   * Creates the context.
+   *
+   * @param hasClock whether it gives the transaction's start instead of refusing. A scan that runs
+   * at the partitions needs that, because its fragment takes the start along
+   */
   ViewContext(Context session, Materialization view, boolean hasClock) {
     super(session, session.schema(), session.searchPath(), Optional.of(view.query().object()));
     this.timeZone = view.definition().continuousIn().orElseThrow();
@@ -30,7 +35,9 @@ final class ViewContext extends StoredContext {
     return timeZone;
   }
 
-  /** Texts such as 'today' ask for it. */
+  /**
+   * Refuses to give the time unless {@code hasClock}. Literals such as {@code 'today'} ask for it.
+   */
   @Override
   public Instant transactionStart() {
     if (!hasClock) {

@@ -16,12 +16,15 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * Keeps one continuous view current: by steps, and by a refresh where they can't. Several keepers
- * of a view do no harm. A keeper writes nothing while the view is locked against writers. Not
- * thread-safe.
+ * Keeps one continuous view current. It applies the changes of the source in a {@code ViewStep},
+ * and refreshes the whole view if a step can't bring it up to date. Several keepers of a view do no
+ * harm. A keeper writes nothing while the view is locked against writers. Not thread-safe.
  */
 public final class ViewKeeper {
-  /** A refresh reads the whole source. The view's creator also gets this long for the first one. */
+  /**
+   * The pause between two refreshes, each of which reads the whole source. A new keeper also waits
+   * this long, which gives the view's creator time for the first refresh.
+   */
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(10);
 
   /** The context of a transaction that no session runs. */
@@ -84,7 +87,7 @@ public final class ViewKeeper {
     return ViewStep.Result.APPLIED;
   }
 
-  /** Whether the same step would fail again: by its values, a unique index or its size. */
+  /** Whether the same step would fail again, because of its values, a unique index or its size. */
   private static boolean isLasting(SqlException error) {
     return error.state().code().matches("(0A|2.|54)...|53200");
   }

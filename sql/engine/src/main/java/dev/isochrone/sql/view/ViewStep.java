@@ -41,8 +41,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a continuous view from one resolved time of its source's feed to a later one, in the
- * transaction of a context.
+ * One incremental update of a continuous view, in the transaction of a context. It reads the feed
+ * of the source table from the view's {@code Progress} up to a later time at which the feed is
+ * complete. For each changed row, it subtracts the old version's share from its group, and adds the
+ * new version's share (see {@code Incremental}). It then writes the changed groups and the new
+ * progress.
  */
 public final class ViewStep {
   /** Without changes, the view's time still advances this often. */
@@ -114,13 +117,16 @@ public final class ViewStep {
     } while (!page.isResolved() && hasAdvanced);
     boolean isDue =
         !after.isEmpty() || page.upTo().millis() - from.moment().millis() >= IDLE_MAX.toMillis();
+    // Writes only if the changes are complete and worth a commit, no other keeper has advanced the
+    // view meanwhile, and the view is not locked against writers.
     if (!page.isResolved()
         || !isDue
         || !Progress.read(transaction, view, Guard.LOCK).equals(Optional.of(from))
         || !tryLock(context, table)) {
       return Result.IDLE;
     }
-    // After the feed was read, so that a REVOKE that has ended precedes none of these changes.
+    // This check comes after reading the feed. So the view gets no change that was made after a
+    // REVOKE had ended.
     Refresh.checkOwnerReads(context, table, query.source());
     transaction.statement().renew();
     apply();
@@ -137,7 +143,10 @@ public final class ViewStep {
     return context.locks().lockForTransaction(lock, /* waits= */ false);
   }
 
-  /** A change lacks the chunks of the values that it has kept. */
+  /**
+   * Whether a change involves large values. It then needs a refresh, because the feed lacks the
+   * chunks of the values that the change has kept.
+   */
   private boolean isLarge(RowChange change) {
     return Chunks.isChunk(query.source().spec(), change.key())
         || Stream.of(change.before(), change.after())
@@ -146,6 +155,7 @@ public final class ViewStep {
   }
 
   private void collect(RowChange change, Memory.Account memory) {
+    // A global table has each row once in every home, and only one of these copies may count.
     if (!HomeKeys.isFirstReplica(query.source(), change.key())) {
       return;
     }

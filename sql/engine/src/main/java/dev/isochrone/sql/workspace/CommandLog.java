@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The changes of the schema and of rights in an open transaction. The audit log gets how each ends.
+ * The changes of the schema and of rights in an open transaction. The audit log records each when
+ * it has run, and again with its outcome when the transaction commits or rolls back.
  */
 public final class CommandLog {
   private final Store store;

@@ -21,8 +21,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The edits and tasks of a transaction, which other residency domains repeat at its commit. It has
- * the tasks of all tables, because a later statement may give them a residency. Not thread-safe.
+ * Records the DDL of a transaction, so that other residency domains can repeat it at the commit.
+ * With residency by home, a table is <b>divided</b>: this node may read only the rows of its own
+ * domain. So one node in each other domain must do the same work on the rows there.
+ *
+ * <p>The log has two kinds of steps. An <b>edit</b> changes the schema. A <b>task</b> works on the
+ * rows of one table, for example to validate a new index. The log has the tasks of all tables,
+ * divided or not, because a later statement may give a table a residency. Not thread-safe.
  */
 public final class DomainLog {
   /** A step, with the domains that divide its table at that time. */
@@ -39,7 +44,8 @@ public final class DomainLog {
   private final Workspace workspace;
   private final List<Entry> entries = new ArrayList<>();
 
-  // What statements have done besides the tasks. No other domain repeats that.
+  // The tables that statements have written or scanned outside of tasks. No other domain repeats
+  // that work.
   private final Set<Integer> writtenIds = new HashSet<>();
   private final Map<Integer, Entry> scannedByOid = new HashMap<>();
 
@@ -50,7 +56,9 @@ public final class DomainLog {
     this.workspace = workspace;
   }
 
-  /** Nodes of earlier releases take no such work. */
+  /**
+   * Throws unless the format level lets other domains repeat work. Nodes of earlier releases can't.
+   */
   public static void checkIsOn(Store store) {
     FormatChecks.require(
         store, FormatFeature.STAGED_COMMITS, "this change of a table with a residency");
@@ -62,7 +70,10 @@ public final class DomainLog {
             new DomainWork.Edited(change.created(), change.changed(), change.dropped()), Set.of()));
   }
 
-  /** Notes tasks, and does this domain's share of them. The table must be closed by the commit. */
+  /**
+   * Records tasks for the other domains, and runs {@code here}, which does the same work in this
+   * domain. The table must be closed before the commit.
+   */
   public void run(Table table, List<Task> tasks, Runnable here) {
     if (!workspace.isPrivate(table.spec())) {
       if (Border.divides(table.spec())) {
@@ -89,11 +100,15 @@ public final class DomainLog {
     }
   }
 
-  /** Whether the table has changes that only this node knows. */
+  /**
+   * Whether statements have written the table outside of tasks, so that only this node knows the
+   * changes.
+   */
   public boolean isWritten(Table table) {
     return writtenIds.contains(table.spec().id());
   }
 
+  /** Notes a scan of a divided table outside of a task; see {@code toWork}. */
   public void onScan(TableSpec rowsOrEntries) {
     if (!isInTask && Border.divides(rowsOrEntries)) {
       workspace
@@ -108,8 +123,12 @@ public final class DomainLog {
   }
 
   /**
-   * The work for each set of domains. A migration that copies or fills rows reaches only this
-   * domain, and its DDL could then destroy the sources in the others. So those must have none.
+   * Returns the work for each set of domains: all edits, and the tasks of the tables that these
+   * domains divide.
+   *
+   * <p>A migration's own statements, such as {@code INSERT ... SELECT}, copy only the rows of this
+   * domain. Its DDL could then destroy the sources in the other domains. So if the transaction
+   * changes a divided table, each table that it has scanned must be empty in the other domains.
    */
   List<DomainWork> toWork() {
     boolean isMigration = entries.stream().anyMatch(Entry::changesDividedTable);

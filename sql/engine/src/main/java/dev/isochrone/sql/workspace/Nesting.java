@@ -5,9 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What a running write must know of the statements that its triggers and functions run. */
+/**
+ * What a running write must know of the statements that its triggers and functions run. It tracks
+ * whether such a nested statement has edited the write's table, and whether a nested statement may
+ * move rows to other homes.
+ */
 public final class Nesting {
-  /** By the ids of tables, the youngest statement that has updated or deleted rows. */
+  /** For each table id, the highest number of a statement that has updated or deleted its rows. */
   private final Map<Integer, Long> lastEditors = new HashMap<>();
 
   private long statements;
@@ -23,7 +27,10 @@ public final class Nesting {
     needsKeys = needs;
   }
 
-  /** A move changes the key of a row, so a statement around this one could then miss that row. */
+  /**
+   * Whether the running statement may move rows to other homes. It may not while a statement around
+   * it needs its keys: a move changes a row's key, and that statement would miss the row.
+   */
   public boolean canMoveRows() {
     return !isOuterInNeedOfKeys;
   }
@@ -42,7 +49,10 @@ public final class Nesting {
     }
   }
 
-  /** Numbers a write. Until it ends, all greater numbers are those of statements within it. */
+  /**
+   * Returns the number for a write that begins. Until that write ends, every higher number belongs
+   * to a statement nested in it.
+   */
   public long nextStatement() {
     return ++statements;
   }
@@ -51,11 +61,17 @@ public final class Nesting {
     lastEditors.merge(table.spec().id(), statement, Math::max);
   }
 
+  /**
+   * Whether a statement nested in the one with this number has updated or deleted rows of a table.
+   */
   public boolean isEditedWithin(Table table, long statement) {
     return lastEditors.getOrDefault(table.spec().id(), 0L) > statement;
   }
 
-  /** An update or delete has left out a row that was changed after its statement had begun. */
+  /**
+   * Notes that an update or delete has skipped a row, because the row was changed after the
+   * statement began.
+   */
   public void onSkip() {
     skips++;
   }

@@ -23,8 +23,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The private rows of a table, above its stored ones. Reads take a mark of the {@link Scratch}, and
- * don't see later writes.
+ * A transaction's uncommitted writes to one table, laid over the table's stored rows. A read takes
+ * a written row from here, and any other from the store. Reads take a mark of the {@link Scratch},
+ * and don't see later writes.
  *
  * @param isWhole whether no stored row counts, because the table is new, truncated or rewritten
  * @param unsent present if the rows were uploaded ahead of the commit: the writes since then
@@ -40,7 +41,7 @@ public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> u
     unsent.ifPresent(later -> later.write(writes));
   }
 
-  /** Reads rows. It asks for the stored versions of those that were not written. */
+  /** Reads rows. It calls {@code stored} for the keys that the overlay has not written. */
   public List<Optional<Document>> get(
       List<Key> keys, long mark, Function<List<Key>, List<Optional<Document>>> stored) {
     List<Optional<Document>> found = new ArrayList<>(keys.size());
@@ -81,7 +82,12 @@ public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> u
         : Iterators.concat(sources.iterator());
   }
 
-  /** What a commit must store, with the writes from before the table was closed. */
+  /**
+   * The writes that a commit must upload.
+   *
+   * @param earlier the writes that the store's transaction got before the table had this overlay.
+   * They count unless the overlay replaces them
+   */
   Iterable<EncodedWrite> writes(
       TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
     if (unsent.isPresent()) {
@@ -96,7 +102,10 @@ public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> u
     return Iterables.concat(Iterables.transform(kept, EncodedWrite::of), own);
   }
 
-  /** In the order of the stores, which then append the rows, and need not merge them. */
+  /**
+   * Orders the writes by slot, as the partitions store them, so that these can append the rows
+   * without a merge. An index has few partition keys, so it is grouped without a sorted copy.
+   */
   private Iterable<EncodedWrite> bySlot(TableSpec table, Runnable checkCancelled) {
     int columns = table.partitionKeyColumns();
     return table.attributes().links().owner().isEmpty()

@@ -34,7 +34,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The cluster's schema with the edits of one transaction. Immutable. */
+/**
+ * The schema as one transaction sees it: the committed schema, its <b>basis</b>, with the
+ * transaction's uncommitted DDL applied. Immutable.
+ *
+ * <p>The edits are kept as the old and new forms of stored tables, which stand for all SQL objects.
+ * When another transaction commits DDL, {@code rebase} applies the same edits to the newer basis,
+ * unless the two conflict. At the commit, {@code toChange} gives all edits as one change.
+ */
 public final class PrivateSchema {
   private final Schema basis;
 
@@ -44,7 +51,10 @@ public final class PrivateSchema {
   /** By their ids, the tables that were changed or created. */
   private final Map<Integer, TableSpec> after;
 
-  /** The stored links of the other tables that name a renamed one. */
+  /**
+   * Tables refer to their owners and parents by name, in their {@code Links}. If a rename changes
+   * the links of a table that is not edited itself, this map has its stored links.
+   */
   private final Map<Integer, Links> storedLinks = new HashMap<>();
 
   private final Schema schema;
@@ -53,7 +63,13 @@ public final class PrivateSchema {
     this(basis, Map.of(), Map.of(), basis, basis);
   }
 
-  /** {@code start} is the basis, or has some of the edits already. */
+  /**
+   * Builds the schema with these edits.
+   *
+   * @param similar a schema from which the new one is derived
+   * @param start the schema to which the edits are applied: the basis, or one that has some of them
+   * already
+   */
   private PrivateSchema(
       Schema basis,
       Map<Integer, TableSpec> before,
@@ -107,7 +123,11 @@ public final class PrivateSchema {
     return !after.isEmpty() && after.containsKey(tableId);
   }
 
-  /** Whether these edits would conflict with a change of an object outside their transaction. */
+  /**
+   * Whether a change of an object outside this transaction would conflict with these edits. It
+   * would if they change the object or a query that uses it, or rename something that the object
+   * needs.
+   */
   public boolean involves(SqlObject object) {
     Dependencies graph = schema.dependencies();
     return isEdited(object.spec())
@@ -128,7 +148,10 @@ public final class PrivateSchema {
     return isEdited(table) && !before.containsKey(table.id());
   }
 
-  /** A table that is not new, as the cluster knows it. */
+  /**
+   * Returns a table as the cluster knows it, without the edits. A table that the transaction has
+   * created comes back unchanged.
+   */
   public TableSpec stored(TableSpec table) {
     if (before.isEmpty()) {
       return table;
@@ -177,12 +200,25 @@ public final class PrivateSchema {
     return next.equals(links) ? table : table.with(table.attributes().with(next));
   }
 
-  /** The same edits of a newer basis. Empty if they conflict with what others have committed. */
+  /**
+   * Applies the same edits to a newer basis. Returns empty if they conflict with what others have
+   * committed:
+   *
+   * <ul>
+   * <li>Others have changed or dropped a table that the edits change or drop, or have taken one of
+   * its names.
+   * <li>Others have changed which databases survive a region, or the edits do that while others
+   * have added or changed tables.
+   * <li>With both sets of changes, an object of either side would lose its name, or something that
+   * it depends on.
+   * </ul>
+   */
   Optional<PrivateSchema> rebase(Schema newest) {
     if (!hasEdits()) {
       return Optional.of(new PrivateSchema(newest));
     }
     Delta<TableSpec> delta = Delta.between(basis.stored().all(), newest.stored().all());
+    // The tables that others have created or changed.
     List<TableSpec> theirs = delta.added().stream().filter(table -> !has(basis, table)).toList();
     Set<TableName> ownNames =
         after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
@@ -192,6 +228,7 @@ public final class PrivateSchema {
         || (!theirs.isEmpty() && !survivors(schema).equals(survivors(basis)))) {
       return Optional.empty();
     }
+    // The edited tables that their changes could affect, so that only these need checking.
     List<TableSpec> exposed =
         Stream.concat(
                 objectsOf(basis, delta.removed()).flatMap(this::mayNeed),
@@ -203,14 +240,14 @@ public final class PrivateSchema {
         .filter(both -> both.keeps(schema, exposed) && both.keeps(newest, theirs));
   }
 
-  /** At least the edited tables that need an object of the basis. */
+  /** Returns the edited tables that depend on an object of the basis, and possibly more. */
   private Stream<TableSpec> mayNeed(SqlObject object) {
     return isOfTable(object)
         ? schema.dependencies().on(object.oid()).stream().map(edge -> edge.dependent().spec())
         : editsAround(basis, object);
   }
 
-  /** At least the edited tables from which an object of another schema takes a name. */
+  /** Returns the edited tables whose names an object of another schema takes, and possibly more. */
   private Stream<TableSpec> mayCollideWith(Schema other, SqlObject object) {
     return isOfTable(object)
         ? relationsOf(other, object)
@@ -220,7 +257,10 @@ public final class PrivateSchema {
         : editsAround(other, object);
   }
 
-  /** Other objects, such as types and schemas, can concern all of their database. */
+  /**
+   * Whether an object is a table, sequence or index. Other objects, such as types and schemas, can
+   * concern every object of their database.
+   */
   private static boolean isOfTable(SqlObject object) {
     ObjectDefinition.Body body = object.definition().body();
     return body instanceof TableDefinition
@@ -228,6 +268,7 @@ public final class PrivateSchema {
         || body instanceof ObjectDefinition.Entries;
   }
 
+  /** The edited tables in the same database as an object. */
   private Stream<TableSpec> editsAround(Schema other, SqlObject object) {
     String database = other.databaseOf(object.spec().name()).prefix();
     return after.values().stream()
@@ -238,7 +279,10 @@ public final class PrivateSchema {
     return tables.stream().flatMap(table -> schema.object(table.name()).stream());
   }
 
-  /** The databases that pass {@code survive} on. A change of them must see every new table. */
+  /**
+   * The databases whose new tables inherit {@code survive = 'region'}. A change of that setting
+   * must see every new table.
+   */
   private static List<String> survivors(Schema schema) {
     return schema.databases().stream()
         .filter(Database::survivesRegion)
@@ -246,6 +290,7 @@ public final class PrivateSchema {
         .toList();
   }
 
+  /** Whether a schema has this table in the same version. */
   private static boolean has(Schema schema, TableSpec table) {
     return schema
         .object(table.name())
@@ -257,7 +302,10 @@ public final class PrivateSchema {
         .isPresent();
   }
 
-  /** Whether these objects of another schema still have their names, and all that they need. */
+  /**
+   * Whether, in this schema, the given objects of another schema still have their names and all
+   * that they depend on.
+   */
   private boolean keeps(Schema other, Collection<TableSpec> tables) {
     return objectsOf(other, tables)
         .allMatch(object ->
@@ -276,6 +324,7 @@ public final class PrivateSchema {
     return Stream.concat(other.relation(object.oid()).stream(), indexes);
   }
 
+  /** The OID of the relation that has this relation's name in a schema. */
   private static Optional<Integer> namesake(Schema schema, Relation relation) {
     return schema
         .around(relation.spec().name())
@@ -283,7 +332,10 @@ public final class PrivateSchema {
         .map(Relation::oid);
   }
 
-  /** A query needs the columns of its target, too. */
+  /**
+   * Whether the target of a dependency still exists here, and still allows the same values. A
+   * stored query also needs its target's columns, so there the definition must be unchanged.
+   */
   private boolean keepsTarget(Dependency edge) {
     TableSpec target = edge.target().spec();
     return schema
@@ -310,7 +362,10 @@ public final class PrivateSchema {
     return 2_048 + 5L * table.attributes().definition().length();
   }
 
-  /** The same for a change. Savepoints keep what it drops, so that frees nothing. */
+  /**
+   * Estimates the memory that a change adds. A drop frees nothing, because savepoints keep the
+   * dropped table.
+   */
   static long growthBy(TableChange change) {
     return Stream.concat(change.created().stream(), change.changed().stream())
         .mapToLong(table ->

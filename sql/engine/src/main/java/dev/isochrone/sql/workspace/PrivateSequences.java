@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The positions of the sequences that a transaction has created or restarted. A rollback to a
- * savepoint repeats no value. Not thread-safe.
+ * The positions of the sequences that only one session can use: those that its transaction has
+ * created or restarted, or temporary ones. They advance in memory, without a stored counter. A
+ * rollback to a savepoint repeats no value. Not thread-safe.
  */
 public final class PrivateSequences {
+  /** A sequence between two restarts. Each restart raises the number. */
   private record Generation(int oid, long number) {
     static Generation of(Sequence sequence) {
       return new Generation(sequence.oid(), sequence.definition().restart().generation());
@@ -42,7 +44,10 @@ public final class PrivateSequences {
         .equals(Optional.of(Generation.of(sequence)));
   }
 
-  /** Forgets the generations that a rollback has undone, because their numbers will return. */
+  /**
+   * Forgets the generations that a rollback has undone, because a later restart will use their
+   * numbers again.
+   */
   void retain(Schema schema) {
     positions
         .keySet()

@@ -53,11 +53,16 @@ public final class SessionChannels {
   private final Deque<Notification> unsent = new ArrayDeque<>();
   private final Set<Notification> distinct = new HashSet<>();
 
-  /** Those of the tables that the transaction has used, and whose values a payload may have. */
+  /**
+   * The residency domains of the tables that the transaction has used. A payload may contain their
+   * values, and so must not leave these domains.
+   */
   private final Set<DomainName> domains = new HashSet<>();
 
   private long unsentBytes;
+  /** The channels as of the last commit, each with the time since which the session listens. */
   private ImmutableMap<String, HlcTimestamp> committed = ImmutableMap.of();
+  /** The channels on which the session listens if the open transaction commits. */
   private ImmutableSet<String> wanted = committed.keySet();
   private Runnable onArrival = () -> {};
   private volatile Listeners.@Nullable Inbox inbox;
@@ -133,7 +138,11 @@ public final class SessionChannels {
     return queue;
   }
 
-  /** Runs a commit. New channels count before it, so that they get its notifications. */
+  /**
+   * Runs a commit. The session listens on its new channels from just before the commit, so that it
+   * gets the commit's own notifications. Afterwards it waits briefly for the last of those to
+   * arrive.
+   */
   public void commit(Runnable commit) {
     Listeners.Inbox open = inbox;
     if (open == null || (unsent.isEmpty() && wanted.equals(names()))) {

@@ -57,7 +57,10 @@ public record Strays(Set<String> homes, Set<Parent> awaited) {
     return new Strays(homes, Set.copyOf(Sets.difference(awaited, Set.of(added)))).with(home);
   }
 
-  /** The homes that can have children or siblings of the rows in some homes. */
+  /**
+   * Widens a search of some homes to all homes that can have children or siblings of their rows. It
+   * adds {@code homes} if the search includes one of them, or if a parent is missing.
+   */
   public List<String> around(List<String> some) {
     return (awaited.isEmpty() && Collections.disjoint(homes, some))
         ? some

@@ -84,7 +84,8 @@ public final class TemporaryTables {
   }
 
   /**
-   * Adds the objects to the cluster's schema. It returns the same instance until either changes.
+   * Returns the cluster's schema with the temporary objects added. It returns the same instance
+   * until either changes.
    */
   Schema over(Schema cluster) {
     if (layers == null || !layers.cluster().equals(cluster)) {
@@ -155,7 +156,10 @@ public final class TemporaryTables {
         permanent.apply(change.dropped()));
   }
 
-  /** Refuses the dependencies that other sessions would have to know. */
+  /**
+   * Refuses a permanent object that depends on a temporary one, and a foreign key between the two
+   * kinds. Other sessions would have to know such a dependency.
+   */
   static void checkApart(TableChange change, Schema after) {
     if (Temporary.namespaceIn(after).isEmpty()) {
       return;

@@ -57,10 +57,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the open transaction of a session has beyond an ordinary transaction of the store: its edits
- * of the schema, the tables that it has closed, and their rows. Not thread-safe.
+ * What the open transaction of a session has beyond an ordinary transaction of the store. All of it
+ * stays at this node, unseen by others, until {@code commit} makes a staged commit. Not
+ * thread-safe.
  *
- * <p>The overview of the package {@code transaction} says which rows are here.
+ * <ul>
+ * <li>Its DDL is in a {@code PrivateSchema}.
+ * <li>It <b>closes</b> a table, which keeps all other writers out, before it relies on all of the
+ * table's rows, for example to build an index.
+ * <li>Its writes to a closed, new or temporary table go to an {@code Overlay}, which can spill to
+ * disk. So do all writes of a large transaction that stores its locks.
+ * </ul>
+ *
+ * <p>It also keeps the session's temporary tables and notification channels, and a few logs that
+ * must follow savepoints. The overview of the package {@code transaction} says which rows are here.
  */
 public final class Workspace {
   /** What a rollback restores. */
@@ -91,12 +101,13 @@ public final class Workspace {
   private final PrivateSequences sequences = new PrivateSequences();
   private final TemporaryTables temporary = new TemporaryTables();
 
-  /** By their ids, in the order of their closing. */
+  /** The tables that the transaction has closed, by their ids, in the order of their closing. */
   private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
 
   /**
-   * By the ids of tables, which are closed, new, temporary, or written with stored locks. A closed
-   * one gets its overlay on first use. Marks share this map, so each change copies it.
+   * The overlays by table id, for tables that are closed, new, temporary, or written with stored
+   * locks. A closed table gets its overlay on first use. Marks share this map, so each change
+   * copies it.
    */
   private Map<Integer, Overlay> overlays = Map.of();
 
@@ -117,7 +128,10 @@ public final class Workspace {
   /** The mark of the rows at the last commit. */
   private long committedRows;
 
-  /** Whether it repeats the work of a gateway in another domain, which has closed the tables. */
+  /**
+   * Whether this workspace is a <b>delegate</b>: it repeats the DDL of a gateway in another
+   * residency domain on this domain's rows. That gateway has closed the tables already.
+   */
   private boolean isDelegate;
 
   /** {@code committed} gives the cluster's newest schema. */
@@ -206,7 +220,7 @@ public final class Workspace {
     overlay(edit.created(), /* isWhole= */ true);
   }
 
-  /** A delegate's rows of a table that is new or replaced. */
+  /** Returns a delegate's rows of a table that is new or replaced, for their upload. */
   public Iterable<EncodedWrite> rowsOf(int tableId) {
     if (!sequences.isEmpty()) { // The gateway has handed out the same values.
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
@@ -253,8 +267,10 @@ public final class Workspace {
   }
 
   /**
-   * Edits the schema, and locks the tables that change. It edits again if the schema has changed
-   * while it waited for a lock.
+   * Runs an edit of the schema, and locks the tables that it changes. If the schema has changed
+   * while it waited for a lock, it runs the edit again.
+   *
+   * @param lock takes the table lock for one changed table
    */
   @CanIgnoreReturnValue
   public <T> T edit(Consumer<TableSpec> lock, Function<Draft, T> edit) {
@@ -279,6 +295,7 @@ public final class Workspace {
       }
       int lockCount = locks.savepoint();
       draft.affected().stream().filter(this::isLockable).forEach(lock);
+      // The edit still holds if no new lock was taken, or the committed schema is unchanged.
       if (locks.savepoint() == lockCount || before.basis().equals(basis())) {
         long growth = PrivateSchema.growthBy(change);
         budget.keep(growth);
@@ -313,7 +330,10 @@ public final class Workspace {
     return Temporary.has(table) || definitions().isNew(table);
   }
 
-  /** An OID follows from the first id, so the commit keeps it. */
+  /**
+   * Records the provisional id of each new table as its first id. A table's OID follows from its
+   * first id, so the OID stays the same when the commit gives the table its final id.
+   */
   private static TableChange withFirstIds(TableChange change) {
     List<TableSpec> created =
         change.created().stream()
@@ -322,7 +342,10 @@ public final class Workspace {
     return new TableChange(change.basis(), created, change.changed(), change.dropped());
   }
 
-  /** Empty if the sequence takes its values from the cluster. */
+  /**
+   * Returns where a sequence keeps its position, if it is temporary, or this transaction has
+   * created or restarted it. Empty if the sequence takes its values from the cluster.
+   */
   public Optional<PrivateSequences> positionsFor(Sequence sequence) {
     if (Temporary.has(sequence.spec())) {
       return Optional.of(temporary.sequences());
@@ -352,7 +375,10 @@ public final class Workspace {
     return storesLocks;
   }
 
-  /** Whether the transaction keeps the writers of one of these tables out, or of any other. */
+  /**
+   * Whether the transaction keeps writers out already: by a table lock on one of these tables, or
+   * because it needs a staged commit anyway.
+   */
   public boolean excludesWriters(List<Table> tables) {
     return needsStages() || tables.stream().anyMatch(table -> locks.excludesWriters(table.spec()));
   }
@@ -385,6 +411,7 @@ public final class Workspace {
         staged().close(open);
       }
       open.forEach(spec -> closed.put(spec.id(), spec));
+      // The table may have changed while this call waited.
       if (!(requireRebased().schema().relation(table.oid()).orElse(null) instanceof Table now
           && now.hasDefinitionOf(table.spec()))) {
         throw SqlState.SERIALIZATION_FAILURE.error(
@@ -449,7 +476,7 @@ public final class Workspace {
     return Optional.ofNullable(overlays.get(table.id()));
   }
 
-  /** Whether no row of a table is in the store. */
+  /** Whether the overlay is the whole table, so that no stored row counts. */
   public boolean hasAllRows(TableSpec table) {
     return overlayOf(table).filter(Overlay::isWhole).isPresent();
   }
@@ -495,8 +522,8 @@ public final class Workspace {
   }
 
   /**
-   * Opens the tables that were closed after a mark. Their writes must be undone. With stored locks
-   * they stay closed, because that has replaced their earlier locks.
+   * Opens the tables that were closed after a mark. The caller must have undone their writes. With
+   * stored locks the tables stay closed, because closing has replaced their earlier row locks.
    */
   public void reopenSince(Mark mark) {
     List<TableSpec> later = closed.values().stream().skip(mark.closedCount()).toList();
@@ -507,9 +534,9 @@ public final class Workspace {
   }
 
   /**
-   * Creates the replacements of cleared tables, which stay open, and the new tables of their
-   * indexes. Until {@link #closeAll}, the caller must repeat the writes of others in the
-   * replacements.
+   * Begins a rewrite that leaves its tables open to other writers. It creates the hidden
+   * replacements of the cleared tables, and the new tables of their indexes. Until {@link
+   * #closeAll}, the caller must repeat the writes of other transactions in the replacements.
    *
    * @return a moment at which no failover has ended the commit
    */
@@ -521,7 +548,10 @@ public final class Workspace {
     return staged().fence(List.of());
   }
 
-  /** Uploads the rows of those tables since the last call, and returns a later moment. */
+  /**
+   * Uploads what was written to the replacements since the last call, and returns a moment after
+   * the upload.
+   */
   public HlcTimestamp uploadAhead() {
     List<Upload> uploads = uploadsAhead();
     var _ = staged().uploadAhead(uploads);
@@ -561,7 +591,10 @@ public final class Workspace {
     return at;
   }
 
-  /** Whether an ordinary commit would not do. */
+  /**
+   * Whether the transaction needs a staged commit: it has stored locks, closed tables, or DDL on
+   * objects that are not temporary.
+   */
   public boolean needsStages() {
     return storesLocks
         || !closed.isEmpty()
@@ -569,7 +602,16 @@ public final class Workspace {
   }
 
   /**
-   * Commits in stages, with the writes of the store's transaction, which stays open.
+   * Makes the staged commit, which includes the writes of the store's transaction. That transaction
+   * stays open, and the caller rolls it back. The steps are:
+   *
+   * <ol>
+   * <li>Upload the written rows to hidden tables, and let other residency domains add theirs.
+   * <li>Close the remaining tables that the transaction has used or dropped. With stored locks, the
+   * used tables stay open.
+   * <li>Validate the transaction's reads.
+   * <li>Commit the definitions with the uploads, again on a newer schema if others have changed it.
+   * </ol>
    *
    * @param used the ids of the tables that this transaction has written, locked or validated
    */
@@ -578,7 +620,8 @@ public final class Workspace {
       edit(sequences::saveTo);
     }
     PrivateSchema last = requireRebased();
-    // The uploads may have the rows of the dropped tables.
+    // The dropped tables are closed as well, because the uploads may contain rows that were copied
+    // from them.
     Set<Integer> dropped =
         last.toChange().dropped().stream()
             .filter(this::isLockable)
@@ -586,7 +629,8 @@ public final class Workspace {
             .collect(Collectors.toSet());
     if (storesLocks) {
       transaction.storeLocksIn(staged());
-      // Closing them after the upload would drop the patches of their children.
+      // The dropped tables are closed before the upload here. Closing them after it would drop the
+      // patches of their children.
       closeRest(dropped);
     }
     List<Upload> all =
@@ -622,8 +666,11 @@ public final class Workspace {
   }
 
   /**
-   * A new index may be empty only because of a patch. Its upload hides the moments before that. Or
-   * its entries may all come from other domains.
+   * Whether an upload must be made. A replacement always must, and anything else if it has rows.
+   *
+   * @param needsIndexes whether an empty new index counts, too. With a patch, the index may be
+   * empty only because of that patch, and its upload hides the moments before. With other domains,
+   * all its entries may come from there
    */
   private static boolean isNeeded(Upload upload, boolean needsIndexes) {
     boolean isIndex = upload.table().attributes().links().kind() == Links.Kind.INDEX;
@@ -651,8 +698,9 @@ public final class Workspace {
   }
 
   /**
-   * Returns whether it has closed any. The loads of an earlier format level close only what they
-   * replace.
+   * Closes those of these tables that are still open, and returns whether there were any. At a
+   * format level without staged commits it closes none, because a load closes only the tables that
+   * it replaces.
    */
   @CanIgnoreReturnValue
   private boolean closeRest(Set<Integer> ids) {

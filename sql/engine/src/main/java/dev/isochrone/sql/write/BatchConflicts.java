@@ -39,9 +39,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what {@link RowWriter#findConflict} does, for many rows in a few requests. It handles only
- * the plain case. If a row would wait or fail, or depends on an earlier row, it gives all locks
- * back, and the caller goes on with fewer rows.
+ * Finds the conflicting rows for a whole batch of {@code INSERT ... ON CONFLICT} in a few requests,
+ * where {@link RowWriter#findConflict} needs some for each row. The <b>arbiters</b> are, as in
+ * PostgreSQL, the unique indexes that {@code ON CONFLICT} names. The <b>holder</b> of a unique
+ * value is the row that has it.
+ *
+ * <p>It handles only the <b>plain</b> case, in which no row would wait for a lock, fail, or depend
+ * on an earlier row of the batch. Otherwise it gives all locks back, and the caller goes on with
+ * fewer rows.
+ *
+ * <p>The caller also collects the updates of {@code DO UPDATE}, and writes them together. This
+ * class tracks their unique values, and says when the order of writes matters.
  */
 public final class BatchConflicts {
   private final Context context;
@@ -52,7 +60,10 @@ public final class BatchConflicts {
   private final List<Index> uniqueIndexes;
   private final RowLockMode mode;
 
-  /** Each gives back the new locks of one request of the running attempt. */
+  /**
+   * One action for each lock request of the running {@code tryFind}, which releases the locks that
+   * the request has newly taken.
+   */
   private final List<Runnable> undo = new ArrayList<>();
 
   /** The values by which the last batch has searched, {@linkplain #withoutHome without homes}. */
@@ -61,7 +72,7 @@ public final class BatchConflicts {
   /** The unique values that the updates which are not written yet give up or take. */
   private final Set<Value> changing = new HashSet<>();
 
-  /** It locks the conflicting rows in this mode. */
+  /** Creates a finder that locks the conflicting rows in {@code mode}. */
   public BatchConflicts(
       Context context,
       RowWriter writer,
@@ -88,7 +99,10 @@ public final class BatchConflicts {
         && !table.spec().placement().isMerging();
   }
 
-  /** Whether an insert must follow the updates that are not written yet. */
+  /**
+   * Whether a new row has a unique value that an unwritten update gives up or takes. Its insert
+   * must then follow those updates.
+   */
   public boolean dependsOnUpdates(@Nullable Object[] row) {
     return !changing.isEmpty()
         && !Collections.disjoint(
@@ -98,10 +112,11 @@ public final class BatchConflicts {
   }
 
   /**
-   * Notes an update whose write will wait. If it shares a unique value with an update that waits
-   * already, their order matters, so this runs {@code flush} first.
+   * Notes an update that the caller will write later. If it shares a unique value with another
+   * unwritten update, their order matters, so this runs {@code flush} first.
    *
-   * @return whether the answers for the later rows of the batch still hold
+   * @return whether the results of {@code tryFind} for the later rows of the batch still hold. They
+   * don't if the update takes a value for which the batch has searched
    */
   public boolean beforeUpdate(@Nullable Object[] before, @Nullable Object[] after, Runnable flush) {
     checks.generate(after, context);
@@ -140,7 +155,10 @@ public final class BatchConflicts {
     return values;
   }
 
-  /** Equal values conflict even if their rows have different homes. */
+  /**
+   * Removes the home from a value's key, because equal values conflict even if their rows have
+   * different homes.
+   */
   private Value withoutHome(Value value) {
     return table.locality().isEmpty()
         ? value
@@ -148,8 +166,8 @@ public final class BatchConflicts {
   }
 
   /**
-   * The conflicting row for each of these, if they are written in this order. Empty if that is not
-   * the plain case. The homes of the rows must be set.
+   * Returns the conflicting row, if any, for each of these rows, as if they were written in this
+   * order. Returns an empty list if this is not the plain case. The homes of the rows must be set.
    */
   public List<Optional<@Nullable Object[]>> tryFind(List<@Nullable Object[]> rows) {
     var _ = writer.writable(table);
@@ -186,7 +204,10 @@ public final class BatchConflicts {
     }
   }
 
-  /** Empty if a row is invalid. All writers of a global table meet in its first home. */
+  /**
+   * Checks the rows, and computes their keys and unique values. Returns an empty list if a row is
+   * invalid. A row of a global table gets the table's first home, where all its writers meet.
+   */
   private List<Candidate> prepare(List<@Nullable Object[]> rows) {
     Duplicates duplicates = new Duplicates(context.transaction(), table);
     List<Candidate> candidates = new ArrayList<>();
@@ -212,7 +233,10 @@ public final class BatchConflicts {
     }
   }
 
-  /** Finds and locks the stored rows that are in the way. Returns whether all is plain. */
+  /**
+   * Finds and locks the stored rows that conflict with the candidates. Returns false unless this is
+   * the plain case.
+   */
   private boolean findHolders(List<Candidate> candidates) {
     Map<Value, LockedRow> stored =
         lock(candidates.stream().flatMap(this::decidingValues), RowLockMode.NONE);
@@ -236,6 +260,7 @@ public final class BatchConflicts {
       named.put(value, new Value(table.primary(), row));
     }
     Map<Value, LockedRow> holders = lock(named.values().stream(), mode);
+    // Two candidates that would update the same row are no plain case.
     if ((mode.isWrite() && holders.size() < taken.size())
         || !holders.values().stream().allMatch(BatchConflicts::isSmallRow)) {
       return false;
@@ -255,7 +280,7 @@ public final class BatchConflicts {
     return true;
   }
 
-  /** The values that are stored, without the claims that are left over. */
+  /** The values that some row has. A claim that a deleted row has left behind does not count. */
   private Set<Value> takenAmong(Map<Value, LockedRow> stored) {
     Set<Value> taken = new HashSet<>();
     Map<Value, Key> claims = new LinkedHashMap<>();
@@ -269,17 +294,25 @@ public final class BatchConflicts {
     return taken;
   }
 
-  /** A batch of rows with large values might not fit the memory. */
+  /**
+   * Whether a row is locked, exists, and has no large values. A batch of rows with large values
+   * might not fit the memory.
+   */
   private static boolean isSmallRow(LockedRow row) {
     return !row.isSkipped()
         && row.document().filter(found -> Chunks.references(found).isEmpty()).isPresent();
   }
 
+  /** A candidate's values in the arbiters, which decide whether it conflicts. */
   private Stream<Value> decidingValues(Candidate candidate) {
     return candidate.values.stream().filter(value -> arbiters.contains(value.index()));
   }
 
-  /** Locks the values of the rows that will be inserted. Returns whether all is plain. */
+  /**
+   * Locks the values of the rows that will be inserted. A candidate may also conflict with an
+   * earlier one of the batch, which is plain only for {@code DO NOTHING}. Returns false unless this
+   * is the plain case.
+   */
   private boolean claim(List<Candidate> candidates) {
     Map<Value, Candidate> owners = new HashMap<>();
     List<Candidate> inserted = new ArrayList<>();
@@ -307,7 +340,10 @@ public final class BatchConflicts {
                     .isEmpty());
   }
 
-  /** One request for each index. It waits only in a transaction that can't give locks back. */
+  /**
+   * Locks values, with one request for each index. It skips locked values instead of waiting,
+   * unless the transaction can't give locks back.
+   */
   private Map<Value, LockedRow> lock(Stream<Value> values, RowLockMode wanted) {
     SqlTransaction transaction = context.transaction();
     LockWait wait =

@@ -17,7 +17,10 @@ public final class Batches {
 
   private Batches() {}
 
-  /** The same rows. An action sees each batch before the caller gets its first row. */
+  /**
+   * Returns the same rows, and shows each batch to an action before the caller gets that batch's
+   * first row.
+   */
   public static Iterator<@Nullable Object[]> peek(
       Iterator<@Nullable Object[]> rows, Consumer<List<@Nullable Object[]>> action) {
     return Iterators.concat(

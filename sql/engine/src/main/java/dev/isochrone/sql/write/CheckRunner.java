@@ -29,8 +29,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to the {@link PendingChecks} of a transaction, and runs them. After its tag, a row of the
- * log has a key and the values of its check's columns. For a trigger it is {@link RowEdit#toEntry}.
+ * Adds to the {@link PendingChecks} of a transaction, and runs them. It defines the rows of their
+ * log: each begins with the tag that identifies its check. For a constraint, the checked row's key
+ * and the values of the check's columns follow. For a deferred trigger, the row is {@link
+ * RowEdit#toEntry}.
  */
 public record CheckRunner(Library library, Context context, PendingChecks pending)
     implements PendingChecks.Runner {
@@ -45,7 +47,7 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
             new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
   }
 
-  /** Keeps an event for later, if its trigger is deferred. */
+  /** Keeps an event for later if its trigger is deferred, and returns whether it has. */
   boolean defer(BoundTrigger trigger, RowEdit edit) {
     Check check = Check.of(Kind.TRIGGER, trigger.table(), trigger.part());
     if (pending.isDue(check)) {
@@ -110,7 +112,7 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
     writer.finish();
   }
 
-  /** A tag is also the position of its first entry. */
+  /** The logged rows of one check. Its tag is also the log position of its first row. */
   private Iterable<@Nullable Object[]> rowsOf(Check check, Long tag) {
     return () ->
         Streams.stream(pending.log().from(tag))
@@ -119,7 +121,10 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
             .iterator();
   }
 
-  /** A row of the check's table, whose other columns are null. */
+  /**
+   * Rebuilds a row of the check's table from a log entry. It has only its key and the check's
+   * columns; the others are null.
+   */
   private static @Nullable Object[] rowOf(Check check, @Nullable Object[] entry) {
     @Nullable Object[] row = new Object[check.table().columns().size() + 1];
     row[row.length - 1] = entry[1];

@@ -24,8 +24,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes {@link Strays} to the present homes of their parents. A move changes only a row's home, and
- * fires no triggers.
+ * Moves children to the present homes of their parents. In a table with {@code home_of}, a row
+ * lives in the home of its parent, and one that does not is a <b>stray</b> (see {@link Strays}).
+ * For example, when a customer moves to us-east, its orders follow. A move changes only a row's
+ * home, and fires no triggers.
  *
  * <pre>
  *   a child becomes a stray when                     and moves
@@ -35,13 +37,17 @@ import org.jspecify.annotations.Nullable;
  *   its key is dropped or not valid                  when its key is validated
  * </pre>
  *
- * A statement within another write leaves its moves in {@link PendingChecks} until that write ends.
+ * <p>Here "key" means the foreign key. A statement within another write leaves its moves in {@link
+ * PendingChecks} until that write ends.
  */
 final class ChildMoves {
   private final Context context;
   private final RowWriter writer;
 
-  /** Each edit has a parent under a home that it has left, and under its last known home. */
+  /**
+   * The parents that have moved, by foreign key. In each edit, {@code before} is the parent in a
+   * home that it has left, and {@code after} is the parent in its last known home.
+   */
   private final Map<Reference, EditSpool> departures = new LinkedHashMap<>();
 
   private boolean isMoving;
@@ -51,7 +57,10 @@ final class ChildMoves {
     this.writer = writer;
   }
 
-  /** Notes that a parent, which has at least its key and referenced values, is not in some home. */
+  /**
+   * Notes that children of a parent may be in a home where the parent is not. The parent needs only
+   * its key and the referenced values.
+   */
   void add(Reference reference, String formerHome, @Nullable Object[] parent) {
     @Nullable Object[] former = parent.clone();
     former[former.length - 1] = HomeKeys.withHome(RowCodec.keyOf(parent), formerHome);
@@ -70,7 +79,8 @@ final class ChildMoves {
   }
 
   /**
-   * Whether the rows that are being written follow their parents, and so need no check of these.
+   * Whether the rows that are being written are children that follow their parents. Their foreign
+   * key then needs no check.
    */
   boolean isMoving() {
     return isMoving;
@@ -82,8 +92,8 @@ final class ChildMoves {
       Reference reference = departures.keySet().iterator().next();
       try (EditSpool moves = requireNonNull(departures.remove(reference))) {
         if (!reference.isHomeKey(context.schema())) {
-          // The children stay. But if the parent is deleted next, the locks of its former key
-          // count, too.
+          // This foreign key gives no homes, so the children stay. The search is still begun: if
+          // the parent is deleted next, the locks that children took on its former key count, too.
           moves.forEachBatch(batch -> {
             var _ = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
           });
@@ -98,6 +108,7 @@ final class ChildMoves {
     }
   }
 
+  /** Moves the children of a batch of moved parents. */
   private void follow(Reference reference, List<RowEdit> moves) {
     context.locks().lockTable(reference.child().spec(), LockMode.ROW_EXCLUSIVE);
     Map<List<Object>, @Nullable Object[]> parents = presentParents(reference, moves);
@@ -105,9 +116,11 @@ final class ChildMoves {
     ReferenceReader references = new ReferenceReader(reference);
     PendingChecks.Check ofRemoved = PendingChecks.Check.ofParents(reference);
     if (writer.isDeferred(ofRemoved)) {
-      // A parent that is gone can return. The check of its removal knows only its last home.
+      // A parent that is gone can return before its deferred check. The check of its removal knows
+      // only its last home, so this adds a check for the home that it had left.
       writer.postpone(ofRemoved, references.absentFrom(parents, former));
     }
+    // Without a valid key, the children's table may lack a parent's home. Those children stay.
     if (!reference.tiesHomes(context.schema())) {
       parents
           .values()
@@ -117,7 +130,10 @@ final class ChildMoves {
     move(reference, references.leftBehind(former, reader(), guard), parents);
   }
 
-  /** A trigger or cascade may have moved a parent again, or given its values to another row. */
+  /**
+   * Finds where the parents are now, by their referenced values. A trigger or cascade may have
+   * moved a parent again, or given its values to another row.
+   */
   private Map<List<Object>, @Nullable Object[]> presentParents(
       Reference reference, List<RowEdit> moves) {
     ReferenceReader references = new ReferenceReader(reference);
@@ -138,7 +154,10 @@ final class ChildMoves {
     return parents;
   }
 
-  /** Moves the rows with these keys. Their own children follow in {@link #finish}. */
+  /**
+   * Moves the children with these keys to the homes of their parents. Their own children follow in
+   * {@link #finish}.
+   */
   void gather(Reference reference, List<Key> keys) {
     context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
     context.locks().lockTable(reference.child().spec(), LockMode.ROW_EXCLUSIVE);
@@ -154,7 +173,10 @@ final class ChildMoves {
         references.find(references.parentsOf(children), reader(), Guard.PRESENCE));
   }
 
-  /** A child whose parent is gone stays, for the action or check of its key. */
+  /**
+   * Locks children, and moves each to its parent's home. A child whose parent is gone stays, and is
+   * left to the action or check of its foreign key.
+   */
   private void move(
       Reference reference,
       Iterator<@Nullable Object[]> children,

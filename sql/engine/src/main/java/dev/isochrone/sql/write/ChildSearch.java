@@ -17,7 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps other transactions from adding children to parents that this one has removed or moved. */
+/**
+ * Prepares the search for the children of parents that this transaction has removed or moved, for
+ * one foreign key. The search must find all children, and no other transaction may add one before
+ * the commit. Usually the parents' locks and a check at the commit ensure that. For very many
+ * children it is cheaper to close their table.
+ */
 record ChildSearch(Context context, Reference reference) {
   /** The children of so many parents are too costly to validate, so their table is closed. */
   static final int VALIDATED_PARENTS_MAX = 5_000;
@@ -26,10 +31,11 @@ record ChildSearch(Context context, Reference reference) {
   private static final int ESTIMATED_PARENTS_MIN = 1_000;
 
   /**
-   * Closes the children's table if the transaction would have to do that later. Then no child needs
-   * a lock, and the commit does not repeat the search.
+   * Closes the children's table now, or stores the transaction's locks, if its size would force
+   * that later. In a closed table no child needs a lock, and the commit does not repeat the search.
    *
-   * @param writesPerKey how many writes each key of a child causes: two in a move
+   * @param writesPerKey how many writes each key of a child causes: two in a move, and none if the
+   * children are only checked
    */
   void closeIfLarge(EditSpool parents, int writesPerKey) {
     SqlTransaction transaction = context.transaction();
@@ -42,7 +48,10 @@ record ChildSearch(Context context, Reference reference) {
     }
   }
 
-  /** An estimate can be far too high, so only a count stops the writers of the table. */
+  /**
+   * Whether writing these parents' children would exceed the transaction's limits. An estimate only
+   * decides whether to count them. It can be far too high, and closing the table stops its writers.
+   */
   private boolean haveTooManyChildren(EditSpool parents, int writesPerKey) {
     UsedTable children = context.transaction().table(reference.child().spec());
     if (parents.size() < ESTIMATED_PARENTS_MIN
@@ -100,7 +109,10 @@ record ChildSearch(Context context, Reference reference) {
             && references.leftBehind(moved, reader, guard).hasNext());
   }
 
-  /** Later statements may have dropped or renamed a foreign key, and reused its number. */
+  /**
+   * Whether the foreign key still exists. It is found by its tables and columns, because later
+   * statements may have dropped or renamed it, and reused its number.
+   */
   private boolean isInForce() {
     Part.ForeignKey key = reference.key();
     return context.schema().table(reference.child().id()).stream()

@@ -44,7 +44,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and settles the conflict records and siblings of a table. */
+/**
+ * The SQL functions that list and settle the conflict records and siblings of a table: {@code
+ * isochrone_conflicts}, {@code isochrone_settle}, {@code isochrone_siblings} and {@code
+ * isochrone_keep_sibling}.
+ */
 public record ConflictFunctions(Context context, Table table) {
   private static final String VERSION =
       "id text, key jsonb, value jsonb, region text, written_at timestamptz";
@@ -84,6 +88,7 @@ public record ConflictFunctions(Context context, Table table) {
 
   private Iterator<List<@Nullable Object>> conflicts() {
     String chosen = context.setting(Border.SETTING).orElse("");
+    // For a table with rows in several domains, the session must have chosen this node's domain.
     Optional<DomainName> domain =
         table
             .border()
@@ -131,7 +136,10 @@ public record ConflictFunctions(Context context, Table table) {
         .iterator();
   }
 
-  /** The id has the context, so that a choice replaces only the versions that were listed. */
+  /**
+   * Describes one sibling. Its id contains the row's context token, which names the listed
+   * versions, so that a choice replaces only those.
+   */
   private List<@Nullable Object> describeSibling(ScannedRow row, int position) {
     Bytes id =
         new ByteWriter()
@@ -166,7 +174,8 @@ public record ConflictFunctions(Context context, Table table) {
     for (SqlColumn column : table.visibleColumns()) {
       int at = table.position(column.number());
       Json value = Json.parse(JsonBuilders.value(column.type(), row[at], context));
-      // A row that merges loses single columns.
+      // In a table with the policy merge, a lost write has only some columns, and only those are
+      // shown.
       boolean isWritten =
           !table.spec().placement().isMerging()
               || column.field().isEmpty()

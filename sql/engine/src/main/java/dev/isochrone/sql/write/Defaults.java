@@ -42,6 +42,8 @@ public final class Defaults {
             .computeIfAbsent(
                 position, same -> bind(library, context, table, table.columns().get(position)));
     Object value = expression.evaluate(new Object[0], context);
+    // Draws a random UUID again until this region is its arbiter, so that the insert needs no other
+    // region.
     for (int draws = 1;
         draws < DRAWS_MAX && expression.isVolatile() && isFarId(table, value);
         draws++) {

@@ -26,9 +26,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that background work can delete without a wait for their writers.
+ * The rows that background work, such as expiry, can delete without waiting for their writers.
  *
- * @param locked their keys. A global row counts only in its first home, so one region deletes it
+ * @param locked the keys of those rows, which are now locked. A row of a global table counts only
+ * in its first home, so that one region deletes it
  * @param referenced how many rows are left out, because a foreign key forbids their deletion
  */
 public record Deletable(List<Key> locked, int referenced) {
@@ -71,7 +72,7 @@ public record Deletable(List<Key> locked, int referenced) {
     return rows;
   }
 
-  /** A row that only refers to itself stays in the list. */
+  /** Removes the rows that have children from the list. A row whose only child is itself stays. */
   private static void removeParents(
       Context context, Reference reference, List<@Nullable Object[]> rows) {
     ReferenceReader references = new ReferenceReader(reference);

@@ -54,8 +54,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives requests that name keys and documents the constraints and indexes of SQL. Like a {@link
- * RowWriter}, it serves one statement.
+ * Writes rows that are given as keys and documents, as in requests of gRPC, to tables that SQL has
+ * defined. It applies SQL's defaults, constraints, triggers and indexes. Like a {@link RowWriter},
+ * it serves one statement.
  */
 public final class DocumentWriter {
   private final Library library;
@@ -68,7 +69,10 @@ public final class DocumentWriter {
     this.writer = new RowWriter(library, context);
   }
 
-  /** The view by which this statement writes the table. */
+  /**
+   * The translation between the table's column names and its stored fields that this statement
+   * uses.
+   */
   public ColumnView view(TableSpec spec) {
     return view(table(spec));
   }
@@ -90,8 +94,8 @@ public final class DocumentWriter {
   }
 
   /**
-   * Runs the triggers and checks of a row. Returns its edit, unless a trigger skips it. A put sets
-   * all columns.
+   * Runs the triggers and checks of a row. Returns a list with its edit, or an empty list if a
+   * trigger skips it. For triggers with {@code UPDATE OF}, a put counts as setting all columns.
    */
   private List<RowEdit> fire(Table table, Key key, RowEdit edit) {
     Triggers.Firing firing =
@@ -121,14 +125,15 @@ public final class DocumentWriter {
     return table.codec().encode(check(table, key, toRow(table, key, document))).document();
   }
 
-  /** The same for many rows, with as few round trips as for one. */
+  /** Like {@code put} for many rows, usually with as few round trips as for one. */
   public void putAll(TableSpec spec, Map<Key, Document> documents) {
     Table table = table(spec);
     List<Key> keys = List.copyOf(documents.keySet());
     List<Key> replicas = HomeKeys.replicas(table, keys);
     List<Optional<Document>> stored =
         context.transaction().table(table.spec()).get(keys, Guard.LOCK);
-    // A batch can edit each row only once, and must fit the heap.
+    // Falls back to single puts if a row appears twice, because a batch can edit each row only
+    // once; if triggers or functions use tables; or if large values might not fit the heap.
     if (Set.copyOf(replicas).size() < replicas.size()
         || Triggers.runsStatements(context, table)
         || stored.stream()
@@ -187,13 +192,17 @@ public final class DocumentWriter {
   public boolean delete(TableSpec spec, Key key) {
     Table table = table(spec);
     writer.triggers().begin(table, Event.DELETE, List.of());
+    // The statement's triggers fire even if there is no such row.
     Optional<List<RowEdit>> edits =
         lockForDeletion(table, key).map(row -> fire(table, key, new RowEdit(row, null)));
     edits.ifPresent(one -> writer.apply(table, one));
     return edits.filter(List::isEmpty).isEmpty();
   }
 
-  /** Finds a row even if it has lost chunks. */
+  /**
+   * Locks and reads a row. Large values whose chunks are lost become nulls, so that such a row can
+   * still be deleted.
+   */
   private Optional<@Nullable Object[]> lockForDeletion(Table table, Key key) {
     lockReplicas(table.spec(), List.of(key));
     return context
@@ -276,6 +285,10 @@ public final class DocumentWriter {
     return requireNonNull(StoredValues.decode(column.type(), part.toValue()));
   }
 
+  /**
+   * Converts a document into a row of SQL: checks its fields and their types, and gives absent
+   * columns their defaults.
+   */
   private @Nullable Object[] toRow(Table table, Key key, Document given) {
     Optional<Refusal> invalid = DeclaredColumns.validate(view(table).table(), given);
     if (invalid.isPresent()) {
@@ -307,7 +320,10 @@ public final class DocumentWriter {
     return row;
   }
 
-  /** A caller may write back the references that it has read. */
+  /**
+   * Replaces references to large values with the values. A caller may write back the references
+   * that it has read.
+   */
   private Document withLargeValues(Table table, Key key, Document given) {
     return chunks(table)
         .find(key, given)
@@ -332,6 +348,8 @@ public final class DocumentWriter {
       if (keyFields.contains(column.field())) {
         checkForm(column, key.parts().get(keyFields.indexOf(column.field())).toValue());
       } else if (column.field().isEmpty()) {
+        // A column without a field of its own stands for the whole document, so any field is
+        // allowed.
         unknown.clear();
       } else if (unknown.remove(column.field()) && table.codec().isPlainField(i)) {
         checkForm(column, requireNonNull(document.fields().get(column.field())));

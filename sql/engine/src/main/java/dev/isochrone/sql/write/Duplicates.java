@@ -28,8 +28,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the row that has the unique values of a new one. The writer of that row may need its index
- * entries, so this class holds none of them while it waits for the row.
+ * Finds the existing row that has a unique value of a new row, for {@code ON CONFLICT} and for
+ * checks of unique indexes. That row is the value's <b>holder</b>. The <b>arbiters</b> are, as in
+ * PostgreSQL, the unique indexes in which a conflict counts.
+ *
+ * <p>A transaction that is writing the holder may need the holder's index entries. So this class
+ * keeps no entry locked while it waits for a row, which would deadlock.
  */
 record Duplicates(SqlTransaction transaction, Table table) {
   /** A key of the table, or a unique entry of an index. */
@@ -39,7 +43,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
     }
   }
 
-  /** Returns the duplicate, locked in a mode. If there is none, it locks the new row's values. */
+  /**
+   * Returns the row that conflicts with a new row in one of these indexes, locked in {@code mode}.
+   * If there is none, it locks the new row's values.
+   */
   Optional<@Nullable Object[]> find(
       @Nullable Object[] row,
       Key key,
@@ -48,10 +55,12 @@ record Duplicates(SqlTransaction transaction, Table table) {
       Runnable checkCancelled) {
     List<Index> arbiters = withClaims(indexes);
     List<Value> values = valuesOf(row, key, arbiters, checkCancelled);
+    // With only the primary key, one lock serves both the update and the insert.
     if (mode.isWrite() && arbiters.equals(List.of(table.primary()))) {
       return new RowLocker(transaction, table)
           .decode(key, lock(new Value(table.primary(), key), mode));
     }
+    // Searches again if another row takes a value between the search and the locks.
     do {
       for (Value value : values) {
         Optional<@Nullable Object[]> holder =
@@ -70,7 +79,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
     return indexes.stream().flatMap(index -> index.withClaims().stream()).toList();
   }
 
-  /** The key of a new row, unless that is hidden, and then its unique entries in some indexes. */
+  /**
+   * The unique values of a new row: its primary key, unless that is hidden, and then its unique
+   * entries in these indexes.
+   */
   List<Value> valuesOf(
       @Nullable Object[] row, Key key, List<Index> indexes, Runnable checkCancelled) {
     List<Value> values = new ArrayList<>();
@@ -112,7 +124,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
         transaction.table(table.spec()).prefetch(keys.stream().filter(KeyValues::fits).toList());
   }
 
-  /** Locks all values in the order of an insert, or none if a row has taken that of an arbiter. */
+  /**
+   * Locks all values in the order in which an insert would. If a row has taken the value of an
+   * arbiter meanwhile, it releases the new locks, and returns false.
+   */
   private boolean claim(List<Value> values, List<Index> arbiters) {
     List<Value> claimed = new ArrayList<>();
     for (Value value : values) {
@@ -129,8 +144,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Whether a row has the values of an entry that the transaction has just locked. If not, it stays
-   * locked.
+   * Whether a row has the values of an entry that the transaction has just locked. It releases the
+   * entry while it waits for that row. If the result is false, the entry is locked again.
    */
   boolean isTaken(Index index, Key entry) {
     Value value = new Value(index, entry);
@@ -143,7 +158,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
     return true;
   }
 
-  /** An entry whose row lacks its values is left over. It stays locked, to be replaced. */
+  /**
+   * Finds and locks the row that has a unique value. An entry whose row lacks the value is <b>left
+   * over</b>: the result is then empty, and the entry stays locked, to be replaced.
+   */
   private Optional<@Nullable Object[]> findHolder(Index index, Key key, RowLockMode mode) {
     RowLocker rows = new RowLocker(transaction, table);
     if (index.isKey()) {
@@ -160,6 +178,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
     }
   }
 
+  /**
+   * Locks an entry whose row seemed to lack its value, and checks that again. If the entry has
+   * changed meanwhile, it unlocks the entry and returns false.
+   */
   private boolean isLeftOver(Value value, Predicate<@Nullable Object[]> hasEntry) {
     LockedRow entry = lock(value, RowLockMode.WRITE);
     boolean isLeftOver =
@@ -175,8 +197,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Finds the claims whose rows are gone, and are not being inserted. The answer lasts while the
-   * claim is locked.
+   * Finds the claims whose rows are gone, and are not being inserted. A claim is the entry that
+   * reserves a unique value for all homes. The answer lasts while the claim is locked.
    *
    * @param named the row that each claim names
    */
@@ -204,7 +226,7 @@ record Duplicates(SqlTransaction transaction, Table table) {
         .toList();
   }
 
-  /** The newest version of a row, without waiting for its holder. */
+  /** The newest version of a row, without waiting for a transaction that has locked it. */
   private Optional<@Nullable Object[]> peek(Key row) {
     LockedRow newest =
         transaction

@@ -20,6 +20,10 @@ public final class EditBatcher implements Edits {
   private final Triggers.Firing firing;
   private EditSpool edits;
   private final RowProgress found;
+  /**
+   * Whether some update changes a key or a unique value, so that {@code finish} may need two
+   * passes.
+   */
   private boolean movesUniqueValues;
 
   EditBatcher(RowWriter writer, Context context, Table table, Triggers.Firing firing) {
@@ -57,7 +61,8 @@ public final class EditBatcher implements Edits {
   }
 
   private void addUpdate(RowEdit edit) {
-    // A new home frees no value for another row, unless one of the indexes says so.
+    // A move that only changes the home frees no value for another row, unless a unique index
+    // includes the home. The loop below finds that case.
     movesUniqueValues |= edit.affectsKey() && !(table.isByRow() && edit.isMove());
     for (Index index : table.allIndexes()) {
       movesUniqueValues |= index.isUnique() && edit.affects(index.inputs());

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any number of updates, or of deletions. Beyond one batch they spill, at most until their
- * statement ends.
+ * Collects any number of updates, or of deletions, and passes them on in batches. One batch stays
+ * in the heap, and more edits spill to disk. They last at most until their statement ends.
  */
 final class EditSpool implements AutoCloseable {
   private record Spilled(Memory.Account owner, RowSpool before, RowSpool after) {
@@ -52,7 +52,10 @@ final class EditSpool implements AutoCloseable {
     }
   }
 
-  /** Without disk space, each version of the rows may take as much memory as a statement. */
+  /**
+   * Opens the spools for the old and the new rows. Each has a memory of its own, so without disk
+   * space each may take as much as a statement.
+   */
   private Spilled open(Memory statement) {
     Memory before = statement.sibling();
     Memory after = statement.sibling();

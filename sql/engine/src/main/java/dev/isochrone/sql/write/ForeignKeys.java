@@ -40,10 +40,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces foreign keys at the end of a statement, or leaves them to {@link PendingChecks}. A new
- * child locks the key of its parent, so the removal of that parent waits, and then finds the child.
+ * Enforces foreign keys for the rows that one statement writes. {@code onChanges} collects the new
+ * children, and the parents that were deleted or got other values. At the end of the statement,
+ * {@code finish} runs the actions for those parents, such as {@code CASCADE}, and checks that the
+ * new children have parents. Deferred checks go to {@link PendingChecks} instead.
+ *
+ * <p>A new child locks the key of its parent. So a concurrent removal of that parent waits, and
+ * then finds the child.
  */
 final class ForeignKeys {
+  /** The number of hash values by which {@code haveTooManyParents} counts. */
   private static final int PARENT_HASHES = 8 * TransactionLimits.ROWS_MAX;
 
   /** Large, because each batch scans a child table that has no index. */
@@ -64,7 +70,10 @@ final class ForeignKeys {
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
 
-  /** For a run of postponed checks, which changes no row before {@link #finish}. */
+  /**
+   * Parents that are known to exist. They are used only in a run of postponed checks, which changes
+   * no row before {@link #finish}.
+   */
   private final Map<Reference, KnownParents> knownParents = new HashMap<>();
 
   private boolean hasActions = true;
@@ -102,11 +111,16 @@ final class ForeignKeys {
         && !writer.isDeferred(PendingChecks.Check.ofChildren(reference));
   }
 
-  /** Readers would not find an orphan whose parent returns in another home. */
+  /**
+   * Whether a foreign key is switched off for a write, as by {@code session_replication_role}. A
+   * key that gives its children their homes never is: readers would not find an orphan whose parent
+   * returns in another home.
+   */
   private boolean isIgnored(Table written, Reference reference) {
     return writer.triggers().ignores(written, reference) && !reference.givesHome();
   }
 
+  /** Collects the parents that have lost their referenced values, or have moved to another home. */
   private void addParents(Reference reference, List<RowEdit> changes) {
     List<Integer> columns = reference.parentColumns();
     Action ofDeletion = onDelete.apply(reference);
@@ -137,11 +151,13 @@ final class ForeignKeys {
     }
   }
 
+  /** Collects the written rows whose parents must be checked. */
   private void addChildren(Reference reference, List<RowEdit> changes) {
     PendingChecks.Check check = PendingChecks.Check.ofChildren(reference);
     List<@Nullable Object[]> children =
         newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
-    // A check finds its child by the key, so it must follow a child that gets another one.
+    // A waiting check finds its child by the primary key. So a child that gets another primary key
+    // needs a new check.
     boolean hasUnchecked =
         !children.isEmpty()
             || writer
@@ -149,16 +165,18 @@ final class ForeignKeys {
                 .filter(all -> all.has(each -> each.constraint().equals(check.constraint())))
                 .isPresent();
     // During an upgrade or in a large transaction, the removal of a parent may not learn that its
-    // child
-    // has another key.
+    // child has another primary key. Such a child must then lock its parent again.
     boolean hidesNewKeys =
         !context.transaction().table(reference.child().spec()).canUnlock()
             || context.workspace().storesLocks();
     boolean isHomeKey = reference.isHomeKey(schema);
-    // The parents of these children are locked and followed, but may be missing.
+    // Children that only get another key. Their parents are locked, and the children follow them to
+    // their homes, but a missing parent is no error.
     List<@Nullable Object[]> rekeyed = new ArrayList<>();
     for (RowEdit change : changes) {
       @Nullable Object[] child = change.after();
+      // No check is needed for a deleted child, for one whose reference becomes null, or for one
+      // that is known to be in its parent's home.
       if (child == null
           || clears(change, check.columns())
           || (isHomeKey && (moves.isMoving() || writer.homes().hasParent(reference, child)))) {
@@ -178,7 +196,8 @@ final class ForeignKeys {
       }
     }
     var _ = lockParents(reference, rekeyed);
-    // Many children wait in the log too, which bounds the memory of COPY.
+    // A large number of children is postponed like a deferred check, because the log can spill.
+    // That bounds the memory of COPY.
     if (writer.isDeferred(check)
         || (children.size() >= CheckRunner.BATCH_ROWS_MAX && writer.pending().isPresent())) {
       writer.postpone(check, children);
@@ -198,6 +217,10 @@ final class ForeignKeys {
     hasActions = false;
   }
 
+  /**
+   * Ends the statement. It repeats its work until none is left, because actions and moves write
+   * rows, which can add more.
+   */
   void finish() {
     knownParents.values().forEach(KnownParents::close);
     knownParents.clear();
@@ -215,7 +238,10 @@ final class ForeignKeys {
     } while (!moves.isEmpty());
   }
 
-  /** Closes the parents' table at once if the locks for these children would lead to that. */
+  /**
+   * Prepares to check many children. If locking their parents would exceed the transaction's
+   * limits, it lifts the limits at once, which may close the parents' table.
+   */
   void expect(Reference reference, Iterable<@Nullable Object[]> children, long count) {
     knownParents.computeIfAbsent(reference, any -> new KnownParents(context, reference, count));
     Table parent = reference.parent();
@@ -227,7 +253,10 @@ final class ForeignKeys {
     }
   }
 
-  /** Counts hashes, so it never finds more parents than there are. */
+  /**
+   * Whether the children have more distinct parents than a transaction can lock. It counts distinct
+   * hashes, so it never finds more parents than there are.
+   */
   private boolean haveTooManyParents(Reference reference, Iterable<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
     BitSet hashes = new BitSet();
@@ -254,7 +283,7 @@ final class ForeignKeys {
     }
   }
 
-  /** Returns the children that have no parent. */
+  /** Locks the keys of the children's parents, and returns the children that have no parent. */
   private List<@Nullable Object[]> lockParents(
       Reference reference, List<@Nullable Object[]> children) {
     if (children.isEmpty()) {
@@ -272,6 +301,7 @@ final class ForeignKeys {
     return known.orphans(whole, reader(), Guard.PRESENCE, moveLater(reference));
   }
 
+  /** A listener that schedules a move for each child that is found outside its parent's home. */
   private ReferenceReader.StrayListener moveLater(Reference reference) {
     return (row, parent) -> {
       if (reference.isHomeKey(schema)) {
@@ -281,7 +311,9 @@ final class ForeignKeys {
   }
 
   /**
-   * A cascade or a later statement may have changed, moved or deleted a child since it was written.
+   * Returns the first of these children that still exists with the same reference. A cascade or a
+   * later statement may have changed, moved or deleted a child since it was written, and its
+   * violation then no longer counts.
    */
   private Optional<@Nullable Object[]> findUnchanged(
       Reference reference, List<@Nullable Object[]> children) {
@@ -305,7 +337,10 @@ final class ForeignKeys {
     return Optional.empty();
   }
 
-  /** Only the check of NO ACTION can be deferred. */
+  /**
+   * Runs the {@code ON DELETE} or {@code ON UPDATE} action for removed parents. Only the check of
+   * {@code NO ACTION} can be deferred.
+   */
   private void act(Removal removal, EditSpool changes) {
     Reference reference = removal.reference();
     if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
@@ -327,7 +362,7 @@ final class ForeignKeys {
     } else {
       cascade(removal, changes);
       if (reference.givesHome() && !reference.child().triggers().isEmpty()) {
-        // A trigger may have kept a child.
+        // A trigger may have skipped the change of a child, so this checks that none is left.
         forParents(changes, parents -> checkRemoved(reference, parents));
       }
     }
@@ -336,7 +371,10 @@ final class ForeignKeys {
     }
   }
 
-  /** Lets the commit fail if other residency domains have children. No action can reach those. */
+  /**
+   * For a global parent whose children are in several residency domains: lets the commit fail if
+   * other domains have children of these parents. No action can reach those children.
+   */
   private void checkOtherDomains(Reference reference, EditSpool changes) {
     Table child = reference.child();
     if (context.transaction().isBounded() || changes.size() > ChildSearch.VALIDATED_PARENTS_MAX) {
@@ -370,7 +408,10 @@ final class ForeignKeys {
     refuseChildren(reference, gone, guard);
   }
 
-  /** Finds all children before it changes any, because a parent may take the values of another. */
+  /**
+   * Deletes or updates the children of removed parents. It finds all children before it changes
+   * any, because a parent may take the values of another.
+   */
   private void cascade(Removal removal, EditSpool changes) {
     Table table = removal.reference().child();
     context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
@@ -381,6 +422,8 @@ final class ForeignKeys {
             .beginCascade(
                 table, deletes ? Event.DELETE : Event.UPDATE, removal.reference().childColumns());
     EditBatcher edits = writer.edit(table, firing);
+    // If triggers must see each earlier row written, the edits wait here, and are then written one
+    // by one.
     EditSpool stepwise = new EditSpool(context, PARENT_BATCH_BYTES_MAX);
     Consumer<RowEdit> offer = edit -> edits.offer(requireNonNull(edit.before()), edit.after());
     Consumer<RowEdit> sink = firing.isStepwise() ? stepwise::add : offer;
@@ -443,7 +486,9 @@ final class ForeignKeys {
     return new ChildSearch(context, reference).begin(parents);
   }
 
-  /** Returns a child as it is once a transaction that is removing it has ended. */
+  /**
+   * Waits for a transaction that is removing a child, and returns the child as it is afterwards.
+   */
   private Optional<@Nullable Object[]> awaitRemoval(RowLocker locker, @Nullable Object[] child) {
     if (!context.transaction().table(locker.table().spec()).canUnlock()) {
       return Optional.of(child);
@@ -458,13 +503,18 @@ final class ForeignKeys {
             .get(0);
   }
 
-  /** The next version of a child that stays. */
+  /**
+   * Computes the next version of a child for {@code ON UPDATE CASCADE}, {@code SET NULL} or {@code
+   * SET DEFAULT}.
+   */
   private @Nullable Object[] follow(Removal removal, @Nullable Object[] child, RowEdit cause) {
     Reference reference = removal.reference();
     Action action = removal.action();
     @Nullable Object[] parent = cause.after();
 
     @Nullable Object[] changed = child.clone();
+    // Only an erasure deletes a parent with another action than the key's own. It clears just the
+    // columns that can be null.
     boolean isErasure = parent == null && action != reference.key().onDelete();
     List<Integer> columns =
         (isErasure && !reference.isMandatory())

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * a clock, so a row has the same entry on all nodes. Thread-safe.
  */
 final class IndexFunctions extends RowExpression {
-  /** Some callers can't be cancelled. */
+  /** Limits the work of one evaluation, because some callers can't be cancelled. */
   private static final int STEPS_MAX = 1_000_000;
 
   private static final int PLANS_MAX = 1_000;
@@ -57,6 +57,10 @@ final class IndexFunctions extends RowExpression {
     return evaluate(row, new Evaluation(checkCancelled));
   }
 
+  /**
+   * The context of one evaluation. It runs the functions' statements, which may only be queries
+   * without tables.
+   */
   private final class Evaluation extends StoredContext implements Host {
     private @Nullable Functions functions;
     private Variables variables = Variables.NONE;
@@ -137,7 +141,9 @@ final class IndexFunctions extends RowExpression {
     }
 
     /**
-     * Other errors may come from the lack of a session, in which the function has another value.
+     * Lets an {@code EXCEPTION} block catch only errors of data, and those that PL/pgSQL raises.
+     * Other errors may come from the lack of a session, and catching them would give another value
+     * than the function has in a session.
      */
     @Override
     public Optional<SqlException> tryWork(boolean isVolatile, Runnable work) {

@@ -37,8 +37,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the entries of one index in step with its table. The transaction locks a unique entry
- * before it writes it, so the second writer of a value waits for the first.
+ * Keeps the entries of one index in step with its table. An entry is a row of the index's hidden
+ * table, and names the indexed row. The row that a unique entry names at present is its
+ * <b>holder</b>.
+ *
+ * <p>The transaction locks a unique entry before it writes it, so the second writer of a value
+ * waits for the first. In a table with homes by row, a unique value may also have a claim: a second
+ * entry in the one home that decides whether the value is free. This class writes those, too.
  */
 public final class IndexWriter {
   private final Index index;
@@ -94,8 +99,8 @@ public final class IndexWriter {
   }
 
   /**
-   * The same for a deferrable index. Returns the rows whose values others have. They get
-   * provisional entries, which the transaction must {@link #settle}.
+   * Like {@code apply}, for a deferrable unique index. It returns the rows whose values other rows
+   * have. Those get provisional entries, which the transaction must later {@link #settle}.
    */
   List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes, RowEdit.Phase phase) {
     List<@Nullable Object[]> duplicates = new ArrayList<>();
@@ -134,6 +139,10 @@ public final class IndexWriter {
     }
   }
 
+  /**
+   * The provisional form of an entry. Empty if the index is not deferrable, or the key would be too
+   * long.
+   */
   private Optional<Row> provisional(Row entry) {
     return Optional.of(entry)
         .filter(any -> index.isDeferrable())
@@ -154,7 +163,8 @@ public final class IndexWriter {
   }
 
   /**
-   * An index under construction has no entry for a row that is too large, or fails an expression.
+   * The entry of a row's old version. An index under construction has no entry for a row that is
+   * too large, or for which its expression fails.
    */
   Optional<Row> oldEntry(@Nullable Object[] row) {
     try {
@@ -167,14 +177,18 @@ public final class IndexWriter {
     }
   }
 
-  /** Passes on each new row whose unique values another row has, and writes no entry for it. */
+  /**
+   * Writes the entries and claims for edits. A new row whose unique values another row has gets no
+   * entry, and goes to {@code onDuplicate}.
+   */
   private void write(
       List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
     forEachSpace(changes, (writer, edits) -> writer.writeOwn(edits, phase, onDuplicate));
   }
 
   /**
-   * Passes on edits for each home of a global table, or else for the entries and then the claims.
+   * Calls an action for each set of entries that the edits affect: once for each home of a global
+   * table, or else for the index's own entries and then for its claims.
    */
   private void forEachSpace(List<RowEdit> changes, BiConsumer<IndexWriter, List<RowEdit>> action) {
     Table table = index.table();
@@ -192,6 +206,10 @@ public final class IndexWriter {
     }
   }
 
+  /**
+   * Writes one set of entries. It computes the entries to remove and to add, locks the unique ones,
+   * and then deletes before it adds, so that rows can swap values.
+   */
   private void writeOwn(
       List<RowEdit> changes, RowEdit.Phase phase, Consumer<@Nullable Object[]> onDuplicate) {
     if (index.isInverted()) {
@@ -208,6 +226,8 @@ public final class IndexWriter {
           change.after() == null
               ? Optional.empty()
               : newEntry(index, change.after(), context::checkCancelled);
+      // The old entry goes if its key changes, or its row gets another key. A deletion may leave a
+      // claim behind.
       if (phase.removes()
           && (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key)))) {
         old.filter(each -> change.after() != null || !isLeftBehind(each)).ifPresent(removed::add);
@@ -220,7 +240,8 @@ public final class IndexWriter {
     Map<Key, Key> holders = lock(Iterables.concat(removed, added));
     WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (Row entry : removed) {
-      // While the index is being filled, the entry may name a duplicate of this row.
+      // A unique entry is deleted only if it names this row. While the index is being filled, it
+      // may name a duplicate of this row.
       if (!EntryCodec.isUnique(entry.key())
           || holders.remove(entry.key(), EntryCodec.rowOf(entry))) {
         batcher.delete(entry.key());
@@ -234,6 +255,7 @@ public final class IndexWriter {
       Row entry = added.get(i);
       Key row = RowCodec.keyOf(addedRows.get(i));
       Key holder = EntryCodec.isUnique(entry.key()) ? holders.put(entry.key(), row) : null;
+      // The entry names another row. That is a duplicate only if that row still has the value.
       if (holder != null && !holder.equals(row)) {
         batcher.flush();
         if (taken.contains(entry.key()) || holds(holder, entry.key())) {
@@ -250,7 +272,10 @@ public final class IndexWriter {
     batcher.flush();
   }
 
-  /** Drops the holders of claims that are left over, so that no row must ask for its own. */
+  /**
+   * Removes from {@code holders} the claims that deleted rows have left behind. It finds them for
+   * all rows at once, so that no row needs a request of its own.
+   */
   private void forgetLeftOver(Map<Key, Key> holders, List<Row> added) {
     if (holders.size() < 2 || !mayLeaveBehind(index)) {
       return;
@@ -275,7 +300,8 @@ public final class IndexWriter {
   }
 
   /**
-   * Writes only the entries in which the versions of a row differ. New keys come last, because rows
+   * Updates an inverted index, which has one entry for each token of a value. For a row that keeps
+   * its key, it writes only the tokens that differ. Rows with new keys are added last, because rows
    * can swap keys.
    */
   private void writeTokens(List<RowEdit> changes, RowEdit.Phase phase) {
@@ -316,7 +342,10 @@ public final class IndexWriter {
     }
   }
 
-  /** Whether deleting a row leaves its claim in place, which saves a write to another region. */
+  /**
+   * Whether deleting a row leaves this claim in place, which saves a write to another region. It
+   * does if the claim is neither in the row's home nor in this region.
+   */
   private boolean isLeftBehind(Row entry) {
     if (!mayLeaveBehind(index)) {
       return false;
@@ -355,8 +384,9 @@ public final class IndexWriter {
   }
 
   /**
-   * Whether a row still has the values of the entry that names it. If the entry must stay locked,
-   * the first read takes no lock, because a writer of that row may be waiting for the entry.
+   * Whether a row still has the values of the entry that names it. If the transaction can't unlock
+   * the entry, the first read takes no lock, because a writer of that row may be waiting for the
+   * entry.
    */
   private boolean holds(Key row, Key entry) {
     if (transaction.table(spec).canUnlock()) {

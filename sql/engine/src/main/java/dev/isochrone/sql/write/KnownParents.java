@@ -40,10 +40,13 @@ public final class KnownParents implements AutoCloseable {
   private final long childrenExpected;
   private final Memory.Account memory;
 
-  /** The values of each parent, and its home if the key gives homes. */
+  /** For each known parent, its encoded values, and its home if the foreign key gives homes. */
   private final PackedBytes keys = new PackedBytes();
 
-  /** A hash table with the position of each key plus one. At least half of it is empty. */
+  /**
+   * A hash table over {@code keys}, with linear probing. Each cell has a position in {@code keys}
+   * plus one, or 0 if it is free. At least half of the cells are free.
+   */
   private int[] positions = new int[16];
 
   private boolean mayScan;
@@ -134,7 +137,10 @@ public final class KnownParents implements AutoCloseable {
     return keyOf(row, columns, reference.givesHome() ? HomeKeys.homeOf(row) : null);
   }
 
-  /** Equal bytes are equal values. Equal values with other bytes only cost a lookup. */
+  /**
+   * Encodes the values of a row's columns, and a home. Equal bytes mean equal values. Equal values
+   * can have other bytes, such as 1.0 and 1.00, but that only costs a lookup.
+   */
   private static Bytes keyOf(@Nullable Object[] row, List<Integer> columns, @Nullable String home) {
     ByteWriter out = new ByteWriter();
     columns.forEach(at -> ValueCodec.write(out, row[at]));
@@ -146,7 +152,10 @@ public final class KnownParents implements AutoCloseable {
     return positions[placeOf(key)] != 0;
   }
 
-  /** With a null, a child needs no parent, or must fail in its lookup. */
+  /**
+   * Remembers a parent's values, unless the memory is full. Values with a null are left out: a
+   * child with a null needs no parent, or must fail in its lookup.
+   */
   private void add(@Nullable Object[] row, List<Integer> columns) {
     Bytes key = keyOf(row, columns);
     if (memory.isFull() || has(key) || columns.stream().anyMatch(at -> row[at] == null)) {
@@ -163,7 +172,7 @@ public final class KnownParents implements AutoCloseable {
     }
   }
 
-  /** Where the table has a key, or would have it. */
+  /** The cell of {@code positions} that has a key, or the free cell where it belongs. */
   private int placeOf(Bytes key) {
     int place = (int) Murmur3.of(key).low() & (positions.length - 1);
     while (positions[place] != 0 && !keys.get(positions[place] - 1).equals(key)) {

@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for the locks of new rows in one round trip: their keys, their unique entries and their
- * parents. The writers of rows, indexes and foreign keys then find these locks taken. At the leader
- * that would save nothing.
+ * parents. The writers of rows, indexes and foreign keys then find these locks taken. This is only
+ * an optimization, and is skipped if this node leads the partitions, where it would save nothing.
  */
 record LocksAhead(Context context, Table table) {
-  /** Takes the locks that the rows of a table with claims need in any statement. */
+  /**
+   * Locks the keys of new rows together with the claims of those keys, if all are in this region.
+   * Any statement that inserts into a table with such claims needs both.
+   */
   void lockWithClaims(List<@Nullable Object[]> rows) {
     Index claims = table.primary().claims().orElse(null);
     if (claims == null || context.store().leaders() == Store.Leaders.HERE || !canUnlock()) {
@@ -49,8 +52,9 @@ record LocksAhead(Context context, Table table) {
   }
 
   /**
-   * Takes the locks for all rows of a statement. A statement with further rows could wait for those
-   * with the parents in hand, and so deadlock where PostgreSQL does not.
+   * Locks the keys, unique entries and parents of new rows. These must be all rows of the
+   * statement. With further rows, it could wait for their locks while it holds the parents, and so
+   * deadlock where PostgreSQL does not.
    *
    * @param isChecked whether this statement checks a foreign key
    */
@@ -98,7 +102,10 @@ record LocksAhead(Context context, Table table) {
         .toList();
   }
 
-  /** Whether the values name the parents' keys, and their table is free. It locks that table. */
+  /**
+   * Whether the parents can be locked ahead: their keys must follow from the children's values
+   * alone, and the lock on their table must be free. It takes that table lock.
+   */
   private boolean mayLockParents(Reference reference) {
     Table parent = reference.parent();
     NamedLock lock = new NamedLock(LockName.ofTable(parent.spec().id()), LockMode.ROW_SHARE);

@@ -74,12 +74,16 @@ public final class Notifications {
     channels.add(
         new Notification(context.schema().database().oid(), session.pid(), channel, payload));
     if (context.transaction().isBounded()) {
-      // The engine does not see the commits of gRPC.
+      // The engine does not see the commit of a gRPC request, so the notification is written at
+      // once.
       channels.flush(context.transaction().stored());
     }
   }
 
-  /** Begins the transaction, whose savepoints and end the channels follow. */
+  /**
+   * Returns the session's channels. It first begins the transaction, because only its savepoints
+   * and its end undo or commit changes of the channels.
+   */
   private static SessionChannels channelsOf(Context context) {
     var _ = context.transaction();
     return context.workspace().channels();

@@ -27,10 +27,16 @@ public final class PartitionEdits implements Edits {
   private final Triggers.Firing firing;
   private final Map<Table, EditBatcher> batchers = new LinkedHashMap<>();
 
-  /** The old versions of moving rows, until they have the lock of a deletion. */
+  /**
+   * The old versions of rows that move to another partition, until they are locked as for a
+   * deletion.
+   */
   private final ListMultimap<Table, @Nullable Object[]> leaving = ArrayListMultimap.create();
 
-  /** The new versions. They are inserted last, so the statement never finds them. */
+  /**
+   * The new versions of the moving rows. They are inserted last, so that the statement never finds
+   * them again.
+   */
   private RowSpool arriving;
 
   public PartitionEdits(RowWriter writer, Context context, Table planned, Triggers.Firing firing) {
@@ -59,6 +65,10 @@ public final class PartitionEdits implements Edits {
     return true;
   }
 
+  /**
+   * Deletes a row from its partition, and queues its insertion into another. Returns false if a
+   * trigger skips either step; a skipped insertion leaves the row deleted.
+   */
   private boolean move(EditBatcher source, @Nullable Object[] oldRow, @Nullable Object[] newRow) {
     Triggers.Firing deletion = firing.ofRows(Event.DELETE);
     if (!deletion.before(oldRow, null)) {

@@ -29,7 +29,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the parents and children of one foreign key, for many rows at once. */
+/**
+ * Finds the parents and children of one foreign key, for many rows at once. Rows are matched by the
+ * results of {@code ofChild} and {@code ofParent}, which are equal for a child and its parent.
+ *
+ * <p>A foreign key on the {@code home_of} column <b>gives homes</b>: children live in the homes of
+ * their parents. Searches then look in those homes first or only, and report each <b>stray</b>, a
+ * row whose parent is in another home.
+ */
 public final class ReferenceReader {
   private final Reference reference;
   private final List<Integer> childColumns;
@@ -43,12 +50,15 @@ public final class ReferenceReader {
     this.mixesPadding = reference.mixesPadding();
   }
 
-  /** Hears of a row whose values a parent in another home has. */
+  /** Is told of a row whose parent is in another home. */
   public interface StrayListener {
     void onStray(@Nullable Object[] row, @Nullable Object[] parent);
   }
 
-  /** Refuses any child of the global rows that have these values in the key's columns. */
+  /**
+   * Throws if any child refers to one of these parents of a global table. Each parent is given by
+   * its values in the referenced columns.
+   */
   public void checkUnreferenced(
       List<List<Object>> keys, TableReader reader, Environment environment) {
     List<@Nullable Object[]> parents = new ArrayList<>();
@@ -108,7 +118,10 @@ public final class ReferenceReader {
     return unmatched(parents, this::ofParent, found, listener);
   }
 
-  /** The parents of a lookup by {@link #ofParent}, each with only those values and its key. */
+  /**
+   * Runs a lookup of parents, and returns them by {@link #ofParent}. Each has only its referenced
+   * values and its key.
+   */
   Map<List<Object>, @Nullable Object[]> find(Lookup lookup, TableReader reader, Guard guard) {
     Map<List<Object>, @Nullable Object[]> found = new HashMap<>();
     reader
@@ -124,6 +137,10 @@ public final class ReferenceReader {
     return unmatched(parents, this::ofParent, found, (former, present) -> {});
   }
 
+  /**
+   * Returns the rows whose values none of these parents has. It tells the listener of the rows
+   * whose parent is in another home.
+   */
   private List<@Nullable Object[]> unmatched(
       List<@Nullable Object[]> rows,
       Function<@Nullable Object[], List<Object>> values,
@@ -142,7 +159,10 @@ public final class ReferenceReader {
     return unmatched;
   }
 
-  /** Limits a lookup to the homes around some parents, if the key ties the homes. */
+  /**
+   * Limits a lookup to the homes of these parents, and to those where the transaction may have
+   * strays. It does so only if all committed children are certainly in their parents' homes.
+   */
   private Lookup confine(Lookup lookup, List<@Nullable Object[]> parents, TableReader reader) {
     HomeSearch search = reader.homesOf(reference.child());
     return (reference.givesHome() && search.isTied())
@@ -150,7 +170,7 @@ public final class ReferenceReader {
         : lookup;
   }
 
-  /** The rows that have the values of former parents now. */
+  /** A lookup for the rows that now have the values of these former parents. */
   Lookup successorsOf(List<@Nullable Object[]> parents) {
     return parentsOf(parents, parentColumns);
   }
@@ -208,6 +228,10 @@ public final class ReferenceReader {
                     home.getValue(), reader, guard, lookup -> lookup.in(List.of(home.getKey())))));
   }
 
+  /**
+   * Reads at least the children of these parents: by an index, or else by a scan of the homes that
+   * their values name, or else by a scan of the table.
+   */
   private Iterator<@Nullable Object[]> candidates(
       List<@Nullable Object[]> parents,
       TableReader reader,
@@ -246,13 +270,18 @@ public final class ReferenceReader {
         .max(Comparator.comparingInt(each -> leading(each).size()));
   }
 
+  /** The leading columns of an index that belong to the foreign key. */
   private List<Integer> leading(Index index) {
     return index.columns().stream().takeWhile(reference.searchableColumns()::contains).toList();
   }
 
   /**
-   * The distinct values that rows have for columns of an index, given two lists of matching
-   * columns.
+   * The distinct values to look up in an index, taken from rows at the other end of the foreign
+   * key.
+   *
+   * @param indexed the columns of the index that the lookup uses
+   * @param ofIndex the foreign key's columns in the index's table
+   * @param ofRows the matching columns in the table of {@code rows}
    */
   private static List<List<Object>> prefixes(
       List<@Nullable Object[]> rows,
@@ -266,12 +295,18 @@ public final class ReferenceReader {
         .toList();
   }
 
-  /** Equal for a child and its parent; empty if a value is null. */
+  /**
+   * The values by which a child refers to its parent. They equal that parent's {@code ofParent}.
+   * Empty if a value is null.
+   */
   public List<Object> ofChild(@Nullable Object[] child) {
     return hashKey(unpadded(child), childColumns);
   }
 
-  /** A child with the values that it names in the parent. */
+  /**
+   * Returns a child whose {@code char} values have lost their padding, if the parent's column has
+   * another text type.
+   */
   @Nullable Object[] unpadded(@Nullable Object[] child) {
     if (!mixesPadding) {
       return child;

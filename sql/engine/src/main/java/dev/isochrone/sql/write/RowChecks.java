@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints of a table that concern each row alone: {@code NOT NULL} and {@code CHECK}. Each
- * check first computes the generated columns in the given row.
+ * The constraints of a table that concern each row alone: {@code NOT NULL}, {@code CHECK}, and
+ * those of domain types. Each check first computes the generated columns in the given row.
  */
 public final class RowChecks {
   private record Bound(Part.Check check, List<Integer> positions, RowExpression condition) {}
@@ -83,9 +83,10 @@ public final class RowChecks {
   }
 
   /**
-   * Refuses a new row.
+   * Throws if a new row violates a constraint.
    *
-   * @param before the row that it replaces, which passed the valid checks of the unchanged columns
+   * @param before the row that it replaces, or null. That row has passed the valid checks, so those
+   * of unchanged columns are skipped
    */
   void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
     check(before, row, context, /* isUsersWrite= */ true);
@@ -116,7 +117,10 @@ public final class RowChecks {
     }
   }
 
-  /** The same for a row that only follows its parent. It may go on violating a NOT VALID check. */
+  /**
+   * Like {@code check}, for a row that only follows its parent to another home. It may go on
+   * violating a NOT VALID check.
+   */
   void checkMoved(@Nullable Object[] before, @Nullable Object[] row, Context context) {
     check(before, row, context, /* isUsersWrite= */ false);
   }
@@ -136,7 +140,7 @@ public final class RowChecks {
     generated.forEach((position, value) -> row[position] = value.evaluate(row, context));
   }
 
-  /** Refuses a row from the past with a value that its domain or enum has ceased to allow. */
+  /** Throws if a row from the past has a value that its enum or domain type no longer allows. */
   public void checkTypes(@Nullable Object[] row, Context context) {
     for (int i = 0; i < table.columns().size(); i++) {
       checkType(i, row[i], context);
@@ -159,7 +163,7 @@ public final class RowChecks {
     }
   }
 
-  /** Refuses a row that existed before the table was changed. */
+  /** Throws if an existing row violates the constraints that its table has after a change. */
   public void checkExisting(@Nullable Object[] row, Context context) {
     generate(row, context);
     for (int i = 0; i < table.columns().size(); i++) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 // No caller compares or hashes changes.
 @SuppressWarnings("ArrayRecordComponent")
 record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
-  /** What a pass over edits does with their keys and index entries. */
+  /**
+   * Whether a pass over edits removes their old keys and index entries, adds the new ones, or does
+   * both. Two separate passes let rows swap unique values.
+   */
   enum Phase {
     REMOVE,
     ADD,
@@ -49,7 +52,10 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return false;
   }
 
-  /** Equal JSON values can have different texts, such as 1 and 1.0, and so can their arrays. */
+  /**
+   * Compares two values. JSON values, arrays and records count as the same only if they are the
+   * same object, because equal ones can have different texts, such as 1 and 1.0.
+   */
   @SuppressWarnings("ReferenceEquality") // The Javadoc has the reason.
   private static boolean isSame(@Nullable Object old, @Nullable Object next) {
     return (old instanceof Json || old instanceof SqlArray || old instanceof List)
@@ -61,7 +67,7 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return before == null ? Event.INSERT : after == null ? Event.DELETE : Event.UPDATE;
   }
 
-  /** A row for a spool, which begins with the tag. */
+  /** Encodes the edit as a row for a spool: a tag of the caller, the old row, and the new row. */
   @Nullable Object[] toEntry(Object tag) {
     return new Object[] {
       tag,

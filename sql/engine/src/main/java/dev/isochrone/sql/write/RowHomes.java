@@ -24,33 +24,47 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Sets the home column in the rows that one statement writes to tables with a {@link Locality}. */
+/**
+ * Sets the home column in the rows that one statement writes to tables with a {@link Locality}. A
+ * row of a table with {@code home_of} gets the home of its parent, which this class reads and
+ * caches. Any other row keeps the home that it names, or gets the one nearest to the user.
+ *
+ * <p>It also notes in the workspace's {@code Strays} where the statement separates children from
+ * their parents.
+ */
 public final class RowHomes {
   private static final int PARENTS_MAX = 10_000;
 
   private final Context context;
   private final Guard guard;
+  /** Whether the statement has been counted as a write of a tenant. */
   private boolean hasCounted;
   private @Nullable KnownParents scanned;
 
   /** The homes of the parents that it has read, by {@link ReferenceReader#ofParent}. */
   private final Map<Reference, Map<List<Object>, String>> parents = new HashMap<>();
 
-  /** The guard must keep the parents in their homes, unless their table is closed. */
+  /**
+   * Creates an instance that reads parents with this guard. The guard must keep the parents in
+   * their homes, unless their table is closed.
+   */
   public RowHomes(Context context, Guard guard) {
     this.context = context;
     this.guard = guard;
   }
 
-  /** Reads the parents of all rows of a table in one scan, if that pays. They must stay closed. */
+  /**
+   * Reads the parents for all rows of a table in one scan, if that is cheaper than lookups. The
+   * parents' table must stay closed.
+   */
   public void scanParents(Reference reference) {
     scanned = KnownParents.ofAllChildren(context, reference);
     scanned.scanIfCheaper(new TableReader(context.transaction(), context), guard);
   }
 
   /**
-   * Gives each row the home of its parent, or else leaves it its own, or else gives it the near
-   * one.
+   * Sets the homes of new rows. A row gets the home of its parent if it has one. Otherwise it keeps
+   * the home that it names, or gets the home nearest to the user's region.
    */
   public void place(Table table, List<@Nullable Object[]> rows) {
     Locality locality = table.locality().orElse(null);
@@ -68,7 +82,8 @@ public final class RowHomes {
   }
 
   /**
-   * The name of a region stands for its home, which has another name after a restore with a map.
+   * Translates the name of a region into the table's home for that region. The two differ after a
+   * restore that maps regions to others.
    */
   private static @Nullable Object homeNamed(Table table, @Nullable Object value) {
     return (value instanceof String name && !table.homes().contains(name))
@@ -80,7 +95,8 @@ public final class RowHomes {
   private Map<List<Object>, String> readParents(
       Reference reference, List<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
-    // Single rows may be those of a batch whose parents have just been read.
+    // Bounds the cache. A call for a single row allows more, because that row may be from a batch
+    // whose parents have just been read.
     int knownMax = children.size() > 1 ? PARENTS_MAX : 2 * PARENTS_MAX;
     parents.values().removeIf(known -> known.size() > knownMax);
     Map<List<Object>, String> homes = parents.computeIfAbsent(reference, any -> new HashMap<>());
@@ -103,6 +119,11 @@ public final class RowHomes {
     return homes;
   }
 
+  /**
+   * Gives children the homes of their parents. A child without a parent keeps its home, and is
+   * noted as a possible stray. A child also keeps its home if its table lacks the parent's home,
+   * which can happen without a valid key.
+   */
   private void inherit(Reference reference, List<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
     Map<List<Object>, String> homes = readParents(reference, children);
@@ -120,8 +141,9 @@ public final class RowHomes {
   }
 
   /**
-   * Places the next version of a row. An ORM writes all columns back, so a wrong home is an error
-   * only in the hidden column.
+   * Sets the home in the next version of a row. If the update names another home than the row's
+   * parent or a global table dictates, that is an error only if the home column is hidden. A
+   * visible column is corrected silently, because an ORM writes all columns back.
    */
   public void follow(Table table, @Nullable Object[] before, @Nullable Object[] after) {
     if (!mayMove(table, new RowEdit(before, after))) {
@@ -155,7 +177,10 @@ public final class RowHomes {
     parents.keySet().removeIf(reference -> isChanged.test(reference.parent()));
   }
 
-  /** Checks edits that are about to be written. */
+  /**
+   * Checks the homes of edits that are about to be written, and notes the strays that they may
+   * cause. It also drops cached parents that they change.
+   */
   void onEdits(Table table, List<RowEdit> edits) {
     if (table.isByRow() && !hasCounted && !edits.isEmpty()) {
       hasCounted = true;
@@ -210,7 +235,10 @@ public final class RowHomes {
     context.workspace().setStrays(strays);
   }
 
-  /** A statement counts as one write of the tenant of its first row. */
+  /**
+   * Counts the statement as one write to the tenant of its first row, for tenants that follow their
+   * users.
+   */
   private void count(Table table, RowEdit first) {
     if (!first.isMove()) {
       Tenant.ofFollowing(
@@ -222,7 +250,8 @@ public final class RowHomes {
   }
 
   /**
-   * Refuses a row whose key another interface has chosen, unless that has the home of its parent.
+   * Checks a row whose key another interface, such as gRPC, has chosen. The key must begin with the
+   * home of the row's parent.
    */
   void checkGiven(Table table, @Nullable Object[] row) {
     if (table.parentPosition().isPresent()) {
@@ -235,7 +264,7 @@ public final class RowHomes {
     }
   }
 
-  /** Refuses a row that readers would not find. */
+  /** Refuses a row whose home is not among the table's homes, because readers would not find it. */
   public void check(Table table, @Nullable Object[] row) {
     if (table.locality().isPresent() && !table.homes().contains(HomeKeys.homeOf(row))) {
       throw SqlState.CHECK_VIOLATION
@@ -249,7 +278,11 @@ public final class RowHomes {
     }
   }
 
-  /** Names the statement that gives a table, its ancestors and their descendants all regions. */
+  /**
+   * A hint with the statement that makes all regions homes of this table. The statement alters the
+   * topmost table from which this one inherits its homes, and that passes them on to its
+   * descendants.
+   */
   private String hintForNewHome(Table table) {
     Schema schema = context.schema();
     return Lists.reverse(Reference.homeLineage(schema, table)).stream()
@@ -273,7 +306,10 @@ public final class RowHomes {
             table.locality().orElseThrow().trustsUuids() ? ", random_ids = true" : "");
   }
 
-  /** Whether it has found the parent of a child in the child's home, so that no check is needed. */
+  /**
+   * Whether this statement has already found a child's parent in the child's home, so that the
+   * foreign key needs no check.
+   */
   boolean hasParent(Reference reference, @Nullable Object[] child) {
     Map<List<Object>, String> homes = parents.get(reference);
     return homes != null

@@ -23,7 +23,11 @@ public final class RowProgress implements AutoCloseable {
   private @Nullable Work work;
   private long count;
 
-  /** For a write, which is listed until its statement ends. */
+  /**
+   * Creates the progress of a write, which the node lists as running work until its statement ends.
+   *
+   * @param participle for the messages, for example "found"
+   */
   RowProgress(Context context, Table table, String participle) {
     this.context = context;
     this.table = table;
@@ -57,6 +61,7 @@ public final class RowProgress implements AutoCloseable {
       work.add(count);
     }
     long beyond = count % ROWS_PER_NOTICE;
+    // The count has just passed a multiple of ROWS_PER_NOTICE.
     if (beyond < rows) {
       context.notice(
           SqlState.SUCCESSFUL_COMPLETION

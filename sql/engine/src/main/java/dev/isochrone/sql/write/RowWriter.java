@@ -49,9 +49,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of one statement, enforces their constraints and keeps their indexes. New rows
- * have all columns, with defaults and assignment casts applied. After an exception the statement's
- * writes are incomplete, and must be rolled back.
+ * Writes the rows of one statement, enforces their constraints and keeps their indexes. Every write
+ * passes {@code apply}, which stores a batch of rows, updates the indexes ({@code IndexWriter}),
+ * and notes the changes for the foreign keys. {@code finish} ends the statement with the foreign
+ * keys' actions and checks, and the {@code AFTER} triggers.
+ *
+ * <p>A row is an array of its columns' values, and a stored row has its key as a last element. New
+ * rows must have all columns, with defaults and assignment casts applied. A parameter named {@code
+ * planned} is a table as the statement's plan knows it, which may be older than the schema.
+ *
+ * <p>After an exception the statement's writes are incomplete, and must be rolled back.
  */
 public final class RowWriter {
   private static final int BATCH_ROWS_MAX = 2_000;
@@ -99,7 +106,10 @@ public final class RowWriter {
         new ForeignKeys(context, schema, new Defaults(library, context), this, moves);
   }
 
-  /** Gives foreign keys other actions for deletions, and reports the rows that change. */
+  /**
+   * Overrides the {@code ON DELETE} actions of foreign keys, and sets a listener for the rows that
+   * change.
+   */
   public void cascade(Function<Reference, Action> onDelete, Listener onRows) {
     foreignKeys.setOnDelete(onDelete);
     listener = onRows;
@@ -165,7 +175,10 @@ public final class RowWriter {
     RowChecks.of(library, context, table).generate(row, context);
   }
 
-  /** Refuses the rows that a partition must not have. Every kind of write passes here. */
+  /**
+   * Refuses rows outside the bound of a partition of a partitioned table. Every kind of write
+   * passes here.
+   */
   private void checkBound(Table table, List<RowEdit> changes) {
     if (!changes.isEmpty()) {
       table.checkNotPartitioned("this kind of write");
@@ -182,12 +195,18 @@ public final class RowWriter {
     }
   }
 
-  /** Announces that the statement inserts one batch, and waits for nothing else. */
+  /**
+   * Promises that the statement inserts one batch, and waits for nothing else. {@code insert} can
+   * then take all its locks in one request.
+   */
   public void expectOneBatch() {
     isOneBatch = true;
   }
 
-  /** Inserts rows that end with a former key, whose hidden part they keep. */
+  /**
+   * Inserts rows that end with a former key. If the table's key has a hidden, generated component,
+   * the rows keep it.
+   */
   public void reinsert(Table table, List<@Nullable Object[]> rows) {
     homes.place(table, rows);
     rows.forEach(row -> RowChecks.of(library, context, table).check(null, row, context));
@@ -234,7 +253,7 @@ public final class RowWriter {
     return edit(planned, triggers.none(planned));
   }
 
-  /** The same with triggers. */
+  /** Begins updates or deletions of any number of rows, which fire these triggers. */
   public EditBatcher edit(Table planned, Triggers.Firing firing) {
     return new EditBatcher(this, context, writable(planned), firing);
   }
@@ -294,7 +313,7 @@ public final class RowWriter {
     triggers.finish();
   }
 
-  /** The same, as if all foreign keys had NO ACTION. */
+  /** Like {@code finish}, but as if all foreign keys had NO ACTION. */
   public void finishWithoutActions() {
     foreignKeys.disableActions();
     finish();
@@ -340,7 +359,7 @@ public final class RowWriter {
     }
   }
 
-  /** Prepares for the many rows of a postponed check, of which there are about so many. */
+  /** Prepares for a postponed check of many rows. {@code count} estimates their number. */
   void expect(PendingChecks.Check check, Iterable<@Nullable Object[]> rows, long count) {
     if (check.kind() == PendingChecks.Kind.NEW_CHILD) {
       schema.referencesFrom(tableOf(check)).stream()
@@ -349,7 +368,10 @@ public final class RowWriter {
     }
   }
 
-  /** A table with pending checks keeps its columns, but may have become a parent. */
+  /**
+   * The present definition of a check's table. A table with pending checks keeps its columns, but
+   * may have become the parent of a new foreign key.
+   */
   private Table tableOf(PendingChecks.Check check) {
     return writable(
         schema
@@ -363,6 +385,7 @@ public final class RowWriter {
     return new KeyPart.Uuid(new UUID(environment.random(), environment.random()));
   }
 
+  /** Checks a new row, and returns it with its key. */
   private @Nullable Object[] prepare(Table table, @Nullable Object[] row) {
     for (int i = 0; table.spec().placement().isMerging() && i < table.columns().size(); i++) {
       SqlColumn column = table.columns().get(i);
@@ -374,7 +397,10 @@ public final class RowWriter {
     return table.codec().withKey(row, () -> hiddenKey(table));
   }
 
-  /** A random key. In a closed table, later keys count up from it, which is cheaper to write. */
+  /**
+   * The generated key component for a new row, if the table's key has one that no column shows. It
+   * is random. In a closed table, later keys count up from the first, which is cheaper to write.
+   */
   private KeyPart hiddenKey(Table table) {
     UUID last = lastHiddenKey;
     lastHiddenKey =
@@ -384,14 +410,14 @@ public final class RowWriter {
     return new KeyPart.Uuid(lastHiddenKey);
   }
 
-  /** Checks the next version of a row, which keeps its hidden key. */
+  /** Checks the next version of a row, and returns the edit. The row keeps its hidden key. */
   RowEdit replace(Table table, @Nullable Object[] before, @Nullable Object[] after) {
     RowChecks.of(library, context, table).check(before, after, context);
     return new RowEdit(
         before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
-  /** The same for a row that follows its parent to another home. */
+  /** Like {@code replace}, for a row that follows its parent to another home. */
   RowEdit move(Table table, @Nullable Object[] before, String home) {
     @Nullable Object[] after = HomeKeys.withHome(table, before, home);
     RowChecks.of(library, context, table).checkMoved(before, after, context);
@@ -436,6 +462,10 @@ public final class RowWriter {
     }
   }
 
+  /**
+   * Checks unique values against the children of the same parent that are in other homes; see
+   * {@code StraySiblings}.
+   */
   private void checkSiblings(Index index, List<RowEdit> changes) {
     var duplicates =
         new StraySiblings(index, context.transaction(), context).duplicatesAfter(changes);
@@ -454,13 +484,14 @@ public final class RowWriter {
         .withHint("Change other rows in an AFTER trigger.");
   }
 
+  /** Whether a trigger or function of this statement has updated or deleted rows of a table. */
   public boolean isEditedWithin(Table table) {
     return context.workspace().nesting().isEditedWithin(table, statement);
   }
 
   /**
-   * Writing over a change of a trigger or function would lose that, and leave its index entries
-   * behind.
+   * Fails if a trigger or function of this statement has changed one of the rows since the
+   * statement read it. Writing over that change would lose it, and leave its index entries behind.
    */
   private void checkUntouched(Table table, List<RowEdit> changes) {
     List<@Nullable Object[]> read = new ArrayList<>();
@@ -514,8 +545,8 @@ public final class RowWriter {
   }
 
   /**
-   * Deleted rows have the strongest lock already; updated ones need it if a column changes to which
-   * a foreign key could refer.
+   * Takes the strongest row lock on updated rows whose key or unique columns change, because a
+   * foreign key could refer to those. Deleted rows have that lock already.
    */
   private void lockKeys(Table table, List<RowEdit> changes) {
     List<@Nullable Object[]> rows = new ArrayList<>();
@@ -537,8 +568,8 @@ public final class RowWriter {
   }
 
   /**
-   * Rows that move to another partition count as getting other keys, so a waiting statement runs
-   * again.
+   * Locks rows that move to another partition of a partitioned table. They count as getting other
+   * keys, so a statement that waits for one of them runs again.
    */
   void lockLeaving(Table table, List<@Nullable Object[]> rows) {
     lockKeys(table, rows, Lists.transform(rows, RowCodec::keyOf));
@@ -557,6 +588,7 @@ public final class RowWriter {
         HomeKeys.replicas(table, RowCodec.keyOf(row)), table.codec().encode(row).document());
   }
 
+  /** Locks the primary keys of arriving rows, and fails if one is taken. */
   private void claimKeys(Table table, List<@Nullable Object[]> rows) {
     if (rows.isEmpty()) {
       return;
@@ -582,7 +614,10 @@ public final class RowWriter {
     return key;
   }
 
-  /** The schema may be newer than the statement's plan, and only it knows the foreign keys. */
+  /**
+   * Returns the present definition of a planned table, and checks that it can be written. The
+   * schema may be newer than the statement's plan, and only it knows all foreign keys.
+   */
   Table writable(Table planned) {
     if (!(schema.relation(planned.oid()).orElse(null) instanceof Table table)
         || !table.hasDefinitionOf(planned.spec())) {
@@ -600,7 +635,10 @@ public final class RowWriter {
     return table;
   }
 
-  /** The indexes of a plan in the newer schema. An index equals only itself. */
+  /**
+   * Finds the indexes of a plan in the table of the newer schema. It compares their definitions,
+   * because an {@code Index} equals only itself.
+   */
   private static List<Index> indexesOf(Table table, List<Index> planned) {
     return planned.stream()
         .map(index ->

@@ -31,6 +31,7 @@ public final class SeenKeys {
     if (contains(key)) {
       return false;
     } else if (rest != null) {
+      // Only the key matters, and a deletion is the smallest write that stores one.
       rest.write(List.of(Write.delete(key)));
     } else {
       first.add(key);

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
  * The values of one sequence that a node has and no session has used. Thread-safe.
  *
  * <p>In a home of a regional sequence, the values pass through the region's {@link ValuePool}, so
- * that they ascend across its nodes. For that, a statement's first value needs a draw that began
- * after the statement did. Statements that wait together share one draw. Elsewhere the node uses
- * its blocks alone.
+ * that they ascend across its nodes. A <b>draw</b> is one request to that pool. For the order to
+ * hold, a statement's first value needs a draw that began after the statement did. Statements that
+ * wait together share one draw.
+ *
+ * <p>For other sequences and regions, the node reserves blocks of values, and uses them alone.
  */
 final class SequenceCache {
   private static final long LOCK_WAIT_MILLIS = 50;
@@ -57,6 +59,8 @@ final class SequenceCache {
       while (values.isEmpty() || lastAnsweredDraw < neededDraw) {
         SequenceCounter counter = SequenceCounter.near(context, stored.get());
         if (isPooled) {
+          // A statement that has used many values draws as many again, plus one for each waiting
+          // thread.
           draw(counter, Math.max(expected, used) + lock.getQueueLength());
         } else {
           values = ImmutableLongArray.copyOf(counter.reserve(1));
@@ -72,7 +76,10 @@ final class SequenceCache {
     }
   }
 
-  /** Keeps the values that are left only if no other node has drawn later ones. */
+  /**
+   * Draws from the pool, and refills the pool with a newly reserved block if it is empty. The
+   * values left from earlier draws are kept only if no other node has drawn later ones.
+   */
   private void draw(SequenceCounter counter, int wanted) {
     long number = draws.incrementAndGet();
     ValuePool.Drawn drawn = counter.draw(Math.max(0, wanted - values.length()), 0, List.of());

@@ -31,16 +31,25 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The row that counts the reserved values of a sequence, or of one stripe.
+ * The stored row that counts the reserved values of a sequence. A regional sequence has one counter
+ * in each home, and each uses only the values of its own <b>stripe</b>. Nodes reserve blocks of
+ * values by advancing the counter.
  *
- * <p>A failover loses the row's last writes, but inserts must not wait for other regions. So the
- * counter runs ahead of its standbys and other reachable heirs, by a bounded distance. Once in each
- * {@link SequenceDefinition#lead} it passes a checkpoint, for which all these regions must have the
- * checkpoint before. A failover thus loses at most two leads, and readers skip two for each of the
- * {@link Setbacks} that the row does not know.
+ * <p>A failover loses the row's last writes, and could so repeat values. But inserts must not wait
+ * for other regions. So the counter may run ahead of its standbys and other reachable heirs, by a
+ * bounded distance:
  *
- * <p>The skip needs no confirmation: if another failover loses it, the next reader skips for both.
- * The definition stands in for a missing row, so the first write needs no confirmation either.
+ * <ul>
+ * <li>Once in each {@link SequenceDefinition#lead}, a fixed number of steps, the counter passes a
+ * <b>checkpoint</b>. For that, all these regions must have received the previous checkpoint. A
+ * failover thus loses at most two leads.
+ * <li>The row records which {@link Setbacks}, such as failovers, it knows. A reader of the row
+ * skips two leads for each further one.
+ * </ul>
+ *
+ * <p>The skip needs no confirmation from other regions: if another failover loses it, the next
+ * reader skips for both. The definition stands in for a missing row, so the first write needs no
+ * confirmation either.
  */
 record SequenceCounter(Context context, Sequence sequence, int stripe) {
   private static final String GENERATION = "generation";
@@ -52,12 +61,13 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   /**
    * The content of the row.
    *
-   * @param setbacks the mark of those that the position has skipped
+   * @param setbacks the mark of the setbacks that the position has skipped
    * @param spent the steps since the last checkpoint
-   * @param checkpoint its packed time; 0 before the first
+   * @param checkpoint the packed time of the last checkpoint; 0 before the first
    */
   record State(Restart position, long setbacks, long spent, long checkpoint) {}
 
+  /** The counter that this node's region uses. */
   static SequenceCounter near(Context context, Sequence sequence) {
     return new SequenceCounter(context, sequence, sequence.stripeOf(context.store().region()));
   }
@@ -80,7 +90,10 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     return context.store().homes(sequence.spec(), Optional.of(key()));
   }
 
-  /** Nodes of earlier releases skip nothing. */
+  /**
+   * The steps between two checkpoints. With 0, there are no skips, and each block waits for the
+   * standbys instead. It is 0 during an upgrade, because nodes of earlier releases skip nothing.
+   */
   long lead() {
     return context.store().isOn(FormatFeature.LOCALITIES) ? sequence.definition().lead() : 0;
   }
@@ -100,6 +113,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
       checkForward(state.position().value(), last);
       write(transaction, spend(transaction, state, further + 1), last);
       transaction.commit();
+      // The commit has revealed a setback, such as older disks, so these values may have been used
+      // before. The caller reserves again.
       if (context.store().setbacks().countSince(state.setbacks()) > 0) {
         return List.of(); // Only the commit has made this node learn of older disks.
       }
@@ -118,7 +133,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /**
-   * Uncommitted settings must not set the counter back, because a rollback would leave it there.
+   * Refuses a block that goes backwards under uncommitted settings of the sequence. A rollback
+   * would leave the counter there.
    */
   private void checkForward(long from, long to) {
     PrivateSchema edits = context.workspace().definitions();
@@ -131,7 +147,13 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     }
   }
 
-  /** Draws from this counter's pool. A pool ascends, so it has descending values inverted. */
+  /**
+   * Draws from this counter's pool. A pool only ascends, so the values of a descending sequence are
+   * inverted bitwise on their way in and out.
+   *
+   * @param pool the id of the pool for which {@code offer} is meant
+   * @param offer newly reserved values for that pool
+   */
   ValuePool.Drawn draw(int count, long pool, List<Long> offer) {
     Restart restart = sequence.definition().restart();
     long epoch =
@@ -153,6 +175,10 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     return sequence.definition().increment() > 0 ? value : ~value;
   }
 
+  /**
+   * Reads the counter, and skips ahead for the setbacks that it does not know. A row from before
+   * the sequence's last restart counts as missing.
+   */
   State read(SqlTransaction transaction, Guard guard) {
     SequenceDefinition definition = sequence.definition();
     State stored =
@@ -163,7 +189,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
             .filter(row -> row.getLong(GENERATION) >= definition.restart().generation())
             .map(this::decode)
             .orElseGet(() -> new State(definition.restart(), definition.setbacks(), 0, 0));
-    // Only a directory from after the read is sure to have the failover that it has met.
+    // Asks for the setbacks only after the read. An earlier directory may lack a failover that the
+    // read has met.
     Setbacks setbacks = context.store().setbacks();
     return new State(
         skip(stored.position(), 2 * lead() * setbacks.countSince(stored.setbacks())),
@@ -172,7 +199,10 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
         stored.checkpoint());
   }
 
-  /** An undrop moves the definition's position past the rows of its generation. */
+  /**
+   * Decodes the row. If the definition's position is further in the same generation, that wins: an
+   * undrop records its jump only in the definition.
+   */
   private State decode(Document row) {
     Restart floor = sequence.definition().restart();
     long last =
@@ -214,7 +244,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
         throw unconfirmed("The sequence is too far ahead of a possible heir of " + home + ".");
       }
     }
-    // Unlike this node's clock, a new snapshot is never older than the row.
+    // The checkpoint's time comes from a new snapshot. Unlike this node's clock, that is never
+    // older than the row.
     transaction.statement().renew();
     var _ = transaction.table(sequence.spec()).get(List.of(key()), Guard.NONE);
     return new State(

@@ -107,6 +107,7 @@ public final class Sequences {
         : Set.of();
   }
 
+  /** Takes the next value of this region's stripe from a sequence that only this session uses. */
   private static long take(PrivateSequences own, Sequence sequence, Region here) {
     SequenceDefinition definition = sequence.definition();
     long value = sequence.first(own.position(sequence));
@@ -126,7 +127,10 @@ public final class Sequences {
         .take(context, sequence, () -> stored(context, sequence));
   }
 
-  /** Refuses every call that could need a block, so that the outcome does not depend on chance. */
+  /**
+   * Throws if the sequence's counter is closed, or is in a region that the session may not ask. It
+   * does so even if the node still has values, so that the outcome does not depend on chance.
+   */
   private static void checkReachable(Context context, Sequence sequence) {
     if (context.workspace().overlayOf(sequence.spec()).isPresent()) {
       throw SqlState.OBJECT_IN_USE
@@ -146,7 +150,7 @@ public final class Sequences {
     }
   }
 
-  /** The transaction may have renamed the sequence. */
+  /** The sequence under its committed name, because the transaction may have renamed it. */
   private static Sequence stored(Context context, Sequence sequence) {
     TableSpec spec = context.workspace().definitions().stored(sequence.spec());
     return new Sequence(
@@ -155,8 +159,8 @@ public final class Sequences {
   }
 
   /**
-   * The position after all values that any node may have. It keeps others from reserving more until
-   * the session's transaction ends.
+   * Closes a sequence, so that no node can reserve more values until the session's transaction
+   * ends. Returns the position after all values that any node may have.
    */
   public static SequenceDefinition.Restart close(Context context, Sequence sequence) {
     context.workspace().close(sequence);
@@ -210,8 +214,8 @@ public final class Sequences {
         context::checkCancelled,
         draft -> {
           Sequence sequence = find(context, draft.schema(), oid, Privilege.USAGE, Privilege.UPDATE);
-          // The new definition ends the nodes' blocks. It keeps the generation, so the row still
-          // counts.
+          // The new definition ends the blocks that nodes have reserved. It keeps the generation,
+          // so the stored counter stays valid.
           draft.put(
               sequence.object(), sequence.definition().with(advance(context, sequence, value)));
           return sequence;
@@ -222,7 +226,8 @@ public final class Sequences {
       Context context, Sequence sequence, long value) {
     SequenceCounter counter = SequenceCounter.near(context, sequence);
     if (counter.lead() > 0) {
-      // A failover could lose a jump of the rows, so only the definition has it.
+      // A failover could lose a jump of the counter rows, so the jump goes only into the
+      // definition.
       SequenceDefinition.Restart old = sequence.definition().restart();
       return new SequenceDefinition.Restart(
           old.generation(), sequence.definition().later(old.value(), value), /* isCalled= */ true);
@@ -275,6 +280,8 @@ public final class Sequences {
           return sequence;
         };
     SqlObject object = find(context, schema(context), oid, Privilege.UPDATE).object();
+    // Usually setval takes effect at once. It joins the transaction's DDL instead if the sequence
+    // is temporary, or the two would conflict.
     if (Temporary.has(object.spec()) || context.workspace().definitions().involves(object)) {
       var _ = context.transaction(); // Only its end commits or undoes the edit.
 
@@ -288,11 +295,15 @@ public final class Sequences {
     return value;
   }
 
-  /** The schema of a statement lacks a {@code setval} that has happened since it began. */
+  /**
+   * The newest schema. The schema of a statement lacks a {@code setval} that has happened since the
+   * statement began.
+   */
   private static Schema schema(Context context) {
     return context.workspace().schema();
   }
 
+  /** Returns the sequence with an OID, and requires one of these privileges on it. */
   private static Sequence find(Context context, Schema schema, long oid, Privilege... anyOf) {
     Relation relation =
         schema
@@ -303,7 +314,8 @@ public final class Sequences {
       throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a sequence", relation.name());
     }
     Actor actor = context.authority().current();
-    // The writers of a table need no privilege on the sequence of its identity column.
+    // The writers of a table need no privilege on the sequence of its identity column. That applies
+    // to the calls that ask for USAGE, which name it first.
     Optional<Table> identified =
         sequence
             .definition()

@@ -23,9 +23,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces a unique index with the {@code home_of} column across homes. Such an index has no
- * claims, because the children of one parent share a home. This class looks into the other homes
- * while they can have {@link Strays}, and otherwise reads nothing.
+ * Enforces a unique index that includes the {@code home_of} column across homes. Equal values in
+ * such an index mean the same parent, and so normally the same home. Therefore the index has no
+ * claims, which would reserve its values in all homes.
+ *
+ * <p>But a child can be away from its parent for a while, as one of the {@link Strays}. While that
+ * is possible, this class looks for duplicates in the other homes. Otherwise it reads nothing. Here
+ * a <b>sibling</b> is a child of the same parent.
  */
 public record StraySiblings(Index index, SqlTransaction transaction, Context context) {
   /** Whether only the common home of siblings keeps the values of an index unique. */
@@ -52,7 +56,9 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
   }
 
   /**
-   * The {@link #duplicates} among edited rows. A deferred check must follow a row to its new key.
+   * The {@link #duplicates} among the edited rows whose indexed values have changed. For a
+   * deferrable index it also checks rows that get a new key, because a deferred check finds its row
+   * by the key.
    */
   List<@Nullable Object[]> duplicatesAfter(List<RowEdit> edits) {
     if (!appliesTo(index)) {

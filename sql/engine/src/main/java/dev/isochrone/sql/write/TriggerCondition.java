@@ -41,7 +41,7 @@ public record TriggerCondition(Table table, RowExpression expression) {
     return new ScalarText(context, isPretty, /* isQualified= */ true).of(expression.scalar());
   }
 
-  /** Whether it reads {@code old}, or {@code new}. */
+  /** Whether it reads this version of the row, which is {@code "old"} or {@code "new"}. */
   public boolean reads(String version) {
     return Scalars.slots(expression.scalar()).stream()
         .anyMatch(slot -> slot.relation().equals(version));
@@ -70,6 +70,10 @@ public record TriggerCondition(Table table, RowExpression expression) {
     return Boolean.TRUE.equals(expression.evaluate(input.toArray(), context));
   }
 
+  /**
+   * Appends one version of a row to the condition's input: each column, and then the whole row as a
+   * record.
+   */
   private void add(@Nullable Object @Nullable [] row, List<@Nullable Object> input) {
     List<@Nullable Object> whole = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {

@@ -53,9 +53,11 @@ public final class Triggers {
   private boolean isOn;
 
   /**
-   * What is left to fire for a table.
+   * The {@code AFTER} triggers that are left to fire for a table.
    *
-   * @param rows the tag of each has the numbers of its triggers
+   * @param rows the changed rows as {@code RowEdit.toEntry}. The tag of each lists the numbers of
+   * its triggers
+   * @param ofRows the row triggers, by their numbers
    */
   private record Backlog(
       RowSpool rows, Map<Long, BoundTrigger> ofRows, Map<Event, List<BoundTrigger>> ofStatement) {}
@@ -85,8 +87,10 @@ public final class Triggers {
   }
 
   /**
-   * Begins one kind of change. {@code assigned} has the positions of the columns that an update
-   * sets.
+   * Begins one kind of change of a table, and fires its {@code BEFORE STATEMENT} triggers unless
+   * they have fired already. Returns the row triggers.
+   *
+   * @param assigned the positions of the columns that an update sets
    */
   @CanIgnoreReturnValue
   public Firing begin(Table planned, Event event, Collection<Integer> assigned) {
@@ -148,12 +152,18 @@ public final class Triggers {
         any -> new Backlog(new RowSpool(context.memory()), new HashMap<>(), new LinkedHashMap<>()));
   }
 
-  /** The same for the action of a foreign key, if the statement fires triggers. */
+  /**
+   * Like {@code begin}, for the action of a foreign key. It fires nothing unless the statement
+   * itself fires triggers.
+   */
   Firing beginCascade(Table table, Event event, Collection<Integer> assigned) {
     return isOn ? begin(table, event, assigned) : none(table);
   }
 
-  /** See {@link Firing#isStepwise}. */
+  /**
+   * Makes the statement write each row of a table before it computes the next; see {@link
+   * Firing#isStepwise}.
+   */
   public void stepThrough(Table table) {
     stepwise.add(table.oid());
   }
@@ -162,7 +172,10 @@ public final class Triggers {
     return new Firing(table, List.of(), Map.of());
   }
 
-  /** Whether writes of a table ignore a foreign key, which PostgreSQL enforces by triggers. */
+  /**
+   * Whether writes of a table skip a foreign key. PostgreSQL enforces foreign keys by triggers, so
+   * {@code session_replication_role} and {@code DISABLE TRIGGER} switch them off, too.
+   */
   boolean ignores(Table table, Reference reference) {
     return isOn
         && (isReplica(table)
@@ -173,10 +186,15 @@ public final class Triggers {
                         && disabled.keys().contains(reference.key().name())));
   }
 
+  /**
+   * Whether {@code session_replication_role} is {@code replica}. If so, it throws unless the user
+   * may change the table's definition.
+   */
   private boolean isReplica(Table table) {
     boolean isReplica = context.setting(ROLE).orElse("").equals("replica");
     if (isReplica) {
-      // Anyone can set it, so the owner of a function does not count.
+      // Any user can change that setting. So the check is for the session's user, and not for the
+      // owner of a running function.
       Actor actor = context.authority().actor(context.authority().outerUser());
       if (table.spec().attributes().hasRowSecurity()
           || !actor.isGranted(table.object(), Action.SCHEMA)) {
@@ -194,7 +212,8 @@ public final class Triggers {
           fire(Objects.requireNonNull(backlog.ofRows().get(number)), edit.event(), edit, backlog);
         }
       }
-      // The update of an upsert begins last, and ends first.
+      // The order is reversed, because the update of an upsert begins last, and its triggers fire
+      // first.
       Lists.reverse(List.copyOf(backlog.ofStatement().entrySet()))
           .forEach(each -> fireAll(each.getValue(), each.getKey(), backlog));
     }
@@ -240,11 +259,13 @@ public final class Triggers {
     private final Table table;
     private final List<BoundTrigger> before;
     private final List<BoundTrigger> after;
+    /** Whether a trigger has transition tables, which need all changed rows. */
     private final boolean keepsAllRows;
     private final boolean usesTables;
+    /** How often functions had used the table when this change began. */
     private final long usesAtBegin;
 
-    /** Those of the partitions that have triggers. */
+    /** The row triggers of each partition that has triggers. */
     private final Map<Table, Firing> partitions;
 
     private Firing(Table table, List<BoundTrigger> all, Map<Table, Firing> partitions) {
@@ -299,8 +320,8 @@ public final class Triggers {
     }
 
     /**
-     * Whether a trigger or function could miss earlier rows, unless each is written before the next
-     * is computed.
+     * Whether each row must be written before the next is computed. That is so if a trigger or
+     * function uses tables, and could otherwise miss the earlier rows.
      */
     public boolean isStepwise() {
       return usesTables || useCount() != usesAtBegin;
@@ -325,13 +346,13 @@ public final class Triggers {
           .orElse(true);
     }
 
-    /** Takes the final versions of a row. */
+    /** Queues the {@code AFTER} row triggers for a row, given its final versions. */
     public void after(@Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
       partitionOf(oldRow, newRow).ifPresent(partition -> partition.after(oldRow, newRow));
       afterInTable(oldRow, newRow);
     }
 
-    /** The same without the triggers of a partition. */
+    /** Like {@code after}, but without the triggers of the row's partition. */
     void afterInTable(@Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
       if (after.isEmpty() && !keepsAllRows) {
         return;

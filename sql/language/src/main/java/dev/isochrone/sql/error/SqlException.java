@@ -47,8 +47,8 @@ public final class SqlException extends RuntimeException {
   }
 
   /**
-   * The SQLSTATE for the client. A function may raise any, but only the state tells what has
-   * happened.
+   * The SQLSTATE that the client sees. A function can raise any code, so the engine must decide by
+   * {@code state}, which tells what has really happened.
    */
   public String code() {
     return code;
@@ -60,7 +60,7 @@ public final class SqlException extends RuntimeException {
     return this;
   }
 
-  /** For an error in another text than the client's. */
+  /** Removes the position, for an error in another text than the client's. */
   @CanIgnoreReturnValue
   public SqlException withoutPosition() {
     position = -1;

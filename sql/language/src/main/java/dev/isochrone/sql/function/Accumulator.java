@@ -7,7 +7,10 @@ public interface Accumulator {
   /** Adds a row. The caller may reuse the array. */
   void add(@Nullable Object[] arguments);
 
-  /** Adds a row whose argument is this exact number, unless it needs {@link #add} for that. */
+  /**
+   * Adds a row whose only argument is the decimal {@code unscaled / 10^scale}, without creating
+   * objects. Returns false if the caller must use {@link #add} instead.
+   */
   default boolean tryAdd(long unscaled, int scale) {
     return false;
   }
@@ -20,14 +23,14 @@ public interface Accumulator {
     return 0;
   }
 
-  /** An aggregate that gets its rows in order, and their number first. */
+  /** An aggregate that gets its rows in order, and is told their number before the first. */
   interface Ranked extends Accumulator {
     void expect(long rows);
   }
 
   /** An aggregate whose rows can be divided among accumulators. Its state does not grow. */
   interface Mergeable extends Accumulator {
-    /** A value, or a list of values. */
+    /** The partial result for {@code merge}: a value, or a list of values. */
     @Nullable Object state();
 
     /** Adds the rows behind the state of another accumulator. */

@@ -88,7 +88,10 @@ final class ArrayFunctions {
     o.generator("generate_subscripts(anyarray, int4, bool) int4", ArrayFunctions::subscripts);
   }
 
-  /** An empty array has no dimension. */
+  /**
+   * Returns the result if the array has this dimension, or else null. An empty array has no
+   * dimension.
+   */
   private static @Nullable Object ifHas(SqlArray array, long dimension, Object result) {
     return dimension == 1 && array.size() > 0 ? result : null;
   }
