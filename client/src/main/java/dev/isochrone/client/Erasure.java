@@ -45,7 +45,8 @@ import java.util.TreeSet;
  * Erases the rows whose keys begin with a prefix. Not thread-safe.
  *
  * <p>If other objects depend on the table, such as indexes or foreign keys, one node does all the
- * work ({@code cascade}). Otherwise this class erases the rows in one home region after the other.
+ * work ({@code cascade}). It also does for a table with a locality, whose rows can be stored under
+ * other homes than the prefix names. Otherwise this class erases the rows in one home region after the other.
  * It then records the erasure in the table {@code backups.erasures}, so that restores leave the
  * rows out. It writes that record in two forms: by the table's identity, and by its name, as
  * release 0.3.0 reads it.
@@ -82,7 +83,7 @@ final class Erasure {
     var unusedCheck =
         RangePlacement.place(client.directory(), table, ScanRange.of(prefix), client.region())
             .orThrow();
-    if (client.directory().sqlTables().hasDependents(table)) {
+    if (client.directory().sqlTables().hasDependents(table) || table.attributes().hasLocality()) {
       return cascade(/* isPreview= */ false);
     }
     Table records = client.backups().open(BackupTables.defineErasures(client.region()));

@@ -56,6 +56,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -425,6 +426,23 @@ class ErasureTest {
     assertThat(asOf(moved, VALUES)).isEqualTo(OTHERS);
     assertThat(feedsWithSecrets(start)).isEmpty();
     assertRestoresOthers(moved);
+  }
+
+  /** Such a table has no index, not even for its primary key. */
+  @ParameterizedTest
+  @ValueSource(strings = {"locality = 'global'", "locality = 'by-row', random_ids = true"})
+  void eraseCommand_localityWithoutDependents_erasesUnderAllHomes(String options) throws Exception {
+    List<String> ids = List.of(new UUID(0, 1).toString(), new UUID(0, 2).toString());
+    sql.run("CREATE TABLE notes (id uuid PRIMARY KEY) WITH (%s)".formatted(options));
+    try (Sql far = operator.cluster.connectSql(US)) {
+      sql.run("INSERT INTO notes VALUES ('%s')".formatted(ids.get(0)));
+      far.run("INSERT INTO %s.notes VALUES ('%s')".formatted(schema, ids.get(1)));
+
+      ids.forEach(id -> run("erase %s.notes " + id + " --yes").requireDone());
+
+      assertThat(sql.rows("TABLE notes")).isEmpty();
+      assertThat(far.rows("TABLE " + schema + ".notes")).isEmpty();
+    }
   }
 
   @Test

@@ -117,6 +117,11 @@ public record TableAttributes(
     return ancestry.awaitsDefinition() && !hasDefinition();
   }
 
+  /** Whether SQL stores each row under the name of a home, or under that of every home. */
+  public boolean hasLocality() {
+    return DefinitionHead.hasLocality(definition);
+  }
+
   /** Whether policies of SQL hide some of the rows. */
   public boolean hasRowSecurity() {
     return hasDefinition() && (definition.at(0) & ROW_SECURITY_BIT) != 0;
