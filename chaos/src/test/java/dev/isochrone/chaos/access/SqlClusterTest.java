@@ -284,6 +284,10 @@ class SqlClusterTest {
             refusalOf(
                 () -> players.put(KeyForm.of(1), player("eve", 1, 1), Condition.Absent.ABSENT)))
         .contains(RefusalCode.CONDITION_FAILED);
+    assertThat(
+            refusalOf(
+                () -> players.put(KeyForm.of(1), player("eve", 1, 1), Condition.Present.PRESENT)))
+        .contains(RefusalCode.NOT_SUPPORTED);
     players.put(KeyForm.of(1), player("eve", 31, 1), Condition.on(first.header().version()));
     players.merge("1", Document.of(Map.of("age", 32)));
 

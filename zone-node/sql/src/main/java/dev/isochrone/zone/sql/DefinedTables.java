@@ -191,6 +191,9 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                   + table.label()
                   + " have a home, so they take no causal context, and a patch can only set columns")
           .asException();
+    } else if (request.rows().stream().anyMatch(row -> row.condition() == Condition.Present.PRESENT)) {
+      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "the condition present needs a multi-master table")
+          .asException();
     }
   }
 
