@@ -135,6 +135,19 @@ class SqlRestoreTest {
   }
 
   @Test
+  void restore_needsADroppedSequenceOfALiveTable_namesThatTable() throws Exception {
+    sql.run(
+        "CREATE TABLE bills (id int PRIMARY KEY, number serial)",
+        "CREATE TABLE refunds (number int PRIMARY KEY DEFAULT nextval('bills_number_seq'))");
+    HlcTimestamp moment = now();
+    sql.run("DROP TABLE refunds", "ALTER TABLE bills DROP COLUMN number");
+    backUp();
+
+    assertThatThrownBy(() -> restore("--table refunds --at " + moment))
+        .hasMessageContaining("bills_number_seq belongs to bills, which is live");
+  }
+
+  @Test
   void restore_resumedBesideItsRenamedOriginal_takesNothingFromIt() throws Exception {
     sql.run(
         "CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE, n int UNIQUE INITIALLY DEFERRED REFERENCES users INITIALLY DEFERRED)",

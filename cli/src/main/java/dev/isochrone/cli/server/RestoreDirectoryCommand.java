@@ -3,13 +3,13 @@ package dev.isochrone.cli.server;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
+import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.cli.command.TlsOptions;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.votes.RestoreOrder;
@@ -115,7 +115,7 @@ public final class RestoreDirectoryCommand extends PrintingCommand {
     RestoreOrder order =
         new RestoreOrder(
             target.cluster(),
-            region.isEmpty() ? Optional.empty() : Optional.of(new Region(region)),
+            region.isEmpty() ? Optional.empty() : Optional.of(Inputs.region("--region ", region)),
             Set.copyOf(without),
             Set.copyOf(drop),
             isDryRun);

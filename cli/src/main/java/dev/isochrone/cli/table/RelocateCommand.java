@@ -61,10 +61,10 @@ final class RelocateCommand extends ClientCommand {
   protected ExitCode run() throws Exception {
     Relocations.Change change = Relocations.Change.of(Inputs.parse(() -> TableName.parse(name)));
     for (Map.Entry<String, String> each : homes.entrySet()) {
-      change = change.withHome(each.getKey(), Inputs.region("--homes", each.getValue()));
+      change = change.withHome(each.getKey(), Inputs.region("--homes ", each.getValue()));
     }
     if (pinned != null) {
-      change = change.withPinned(Inputs.region("--pinned", pinned));
+      change = change.withPinned(Inputs.region("--pinned ", pinned));
     }
     String number = copies;
     if (number != null) {

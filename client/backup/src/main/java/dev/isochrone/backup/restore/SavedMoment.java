@@ -155,7 +155,7 @@ final class SavedMoment {
       if (!order.isWhole() && !names.contains(table.visibleName())) {
         throw new BackupException(
             "%s belongs to %s, which is live; restore both, or a copy with --as"
-                .formatted(table.label(), table.label()));
+                .formatted(table.label(), table.visibleName()));
       } else if (copies.containsValue(table.name())) {
         throw new BackupException(
             "the restore needs the name %s; choose another one for --as".formatted(table.name()));

@@ -469,14 +469,17 @@ public final class Arrivals {
           }
           case CHECK, INDEX -> {
             Part part = body.part(name.number()).orElseThrow();
-            // A policy stays, but accepts no row. Without a restrictive policy, the others would
-            // show more rows.
-            next =
-                part instanceof Part.Policy policy
-                    ? next.with(policy.closed())
-                    : next.without(part);
-            noteLoss(
-                object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
+            if (part instanceof Part.Policy policy) {
+              // Leaving out a restrictive policy would let the other policies show more rows.
+              next = next.with(policy.closed());
+              notes.add(
+                  "the policy %s of %s accepts no row, because its target is gone or has changed"
+                      .formatted(part.name(), object.name()));
+            } else {
+              next = next.without(part);
+              noteLoss(
+                  object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
+            }
           }
           default -> {}
         }

@@ -125,6 +125,20 @@ class UndropTest {
   }
 
   @Test
+  void run_policyUsesAFunctionThatIsGone_closesThePolicyAndSaysSo() {
+    session.run(
+        """
+        CREATE FUNCTION is_known(id int) RETURNS boolean LANGUAGE sql AS 'SELECT id > 0';
+        CREATE POLICY known ON orders USING (is_known(buyer));
+        DROP TABLE orders
+        """);
+    session.run("DROP FUNCTION is_known");
+
+    assertThat(undrop("orders")).anyMatch(note -> note.contains("policy known of orders accepts no row"));
+    assertThat(session.run("SELECT qual FROM pg_policies")).containsExactly("false");
+  }
+
+  @Test
   void run_othersHaveTheNamesOfItsNeeds_findsThemById() {
     session.run(
         """
