@@ -43,7 +43,7 @@ import java.util.function.Supplier;
 /**
  * The table and advisory locks of one <b>owner</b>: a connection, or a transaction of gRPC.
  *
- * <b>Weak</b> modes, which ordinary statements take, don't conflict with each other. They are only
+ * <p><b>Weak</b> modes, which ordinary statements take, don't conflict with each other. They are only
  * noted at this node, unless a strong lock is in the way. Every other request needs a <b>claim</b>,
  * on which other nodes vote ({@link LockAttempt}). A claim is a lease, so it can be lost if this
  * node is cut off. The session then ends.

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * locked row in {@link Reads}, as a condition of the commit. The commit then fails if the lock was
  * lost and the row has changed. At READ COMMITTED, giving a lock back also drops its condition.
  *
- * <b>Parent</b> and <b>child</b> are the two rows of a foreign key. A new child locks its parent as
+ * <p><b>Parent</b> and <b>child</b> are the two rows of a foreign key. A new child locks its parent as
  * KEY_SHARE. A transaction that removes a parent locks it as KEY_WRITE, and then searches for its
  * children.
  */

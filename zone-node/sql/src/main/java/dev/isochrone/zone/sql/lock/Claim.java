@@ -14,7 +14,7 @@ import java.util.Set;
  * owner's gateway changes a claim. It sends each version to the lock's <b>keepers</b>, the nodes
  * that store claims and vote on requests.
  *
- * <b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other, so
+ * <p><b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other, so
  * a claim with only weak modes stays at its gateway. All other modes are <b>strong</b>.
  *
  * @param version the time of the last change; a later version replaces an earlier one
