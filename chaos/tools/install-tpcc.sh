@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds benchmarks/peers/tpcc.go with go-tpc for measure-tpcc.sh, unless the program exists, and prints its path. Needs Go 1.27.
+# Builds benchmarks/peers/tpcc.go with go-tpc, unless the program exists, and prints its path. Needs Go 1.27.
 set -euo pipefail
 version=1.0.12
 chaos=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The clients that PeerBench needs. Not a module: their versions of gRPC and Netty differ from ours. -->
+<!-- The client that NatsBench needs. This is no module, so that the build does not fetch it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.isochrone</groupId>
@@ -9,14 +9,16 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
-    </dependency>
-    <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <version>2.27.0</version>
+      <exclusions>
+        <!-- Only logins with keys need it. -->
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

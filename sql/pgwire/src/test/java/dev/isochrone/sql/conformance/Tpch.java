@@ -59,25 +59,4 @@ final class Tpch {
     }
     return TpchTable.getTables().stream().map(TpchTable::getTableName).toList();
   }
-
-  /**
-   * Writes all files for {@code chaos/benchmarks/measure-queries.sh}. Arguments: the directory and
-   * the scale.
-   */
-  public static void main(String[] arguments) throws IOException {
-    Path directory = Files.createDirectories(Path.of(arguments[0]));
-    var _ = writeRows(directory, Double.parseDouble(arguments[1]));
-    Files.writeString(directory.resolve("schema.sql"), SCHEMA);
-    Files.writeString(directory.resolve("indexes.sql"), INDEXES);
-    StringBuilder views = new StringBuilder();
-    for (int number = 1; number <= QUERIES; number++) {
-      List<String> statements = query(number);
-      statements
-          .subList(0, statements.size() - 1)
-          .forEach(view -> views.append(view).append(";\n"));
-      Files.writeString(
-          directory.resolve("q" + number + ".sql"), statements.get(statements.size() - 1));
-    }
-    Files.writeString(directory.resolve("views.sql"), views);
-  }
 }

@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
-/**
- * The queries of TPC-H give PostgreSQL's answers. {@code chaos/benchmarks/measure-queries.sh} runs
- * them on clusters.
- */
+/** The queries of TPC-H give PostgreSQL's answers. */
 @Tag("full")
 class TpchTest {
   @Test

@@ -1,0 +1,1 @@
+"""What the parts and the checks share: processes, servers, results and the page."""
