@@ -107,7 +107,10 @@ public record FailoverSurvey(
         losses.transactions(tables));
   }
 
-  /** The same survey with the moves of a later directory, and the heirs that it names. */
+  /**
+   * The same survey with the moves of a later directory, and the heirs that it names. With the
+   * directory from after the failover, the survey thus tells what really happened.
+   */
   FailoverSurvey with(Directory later) {
     FailoverPlan actual =
         new FailoverPlan(
@@ -127,8 +130,9 @@ public record FailoverSurvey(
   }
 
   /**
-   * Returns the directory with those of the tables that are dropped and kept, which a client's
-   * directory lacks. They are failed over too, and can hold the cut back.
+   * Returns the directory plus the dropped tables among {@code tables}. The cluster keeps such
+   * tables for an undrop, but a client's directory lacks them. They are failed over too, and can
+   * make the cut earlier.
    */
   static Directory withDropped(Directory known, Collection<TableSpec> tables) {
     SortedMap<TableName, TableSpec> all = new TreeMap<>(known.tables());
@@ -231,8 +235,8 @@ public record FailoverSurvey(
   }
 
   /**
-   * For each partition of an heir, the last change that it has of the failed region's partition
-   * {@code from}. Partitions that did not answer are left out.
+   * For each partition of an heir, the outbox position of the last change that it has of the failed
+   * region's partition {@code from}; 0 if it has none. Partitions that did not answer are left out.
    */
   private Map<Integer, Long> positions(Region heir, int from) {
     Map<Integer, Long> positions = new HashMap<>();
@@ -259,6 +263,7 @@ public record FailoverSurvey(
    */
   private FailoverPreview.Loss unreceived(
       FailoverPlan.TableHeir table, Map<Integer, UnreceivedWrites> counts) {
+    // A loss of no writes, whose flag only says whether the sum can be exact.
     FailoverPreview.Loss uncounted =
         new FailoverPreview.Loss(
             0, Optional.empty(), earlierFailed(table).isEmpty() && !hasUnknownPartition());

@@ -8,11 +8,12 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 
 /**
- * The table of a feed, whatever it is called now.
+ * The table that a feed reads, whatever it is called now. A rename changes a table's name, and a
+ * load replaces the table by a successor with another id, but the feed goes on through both.
  *
  * @param name the last name that it was known by
- * @param id the id in the feed's token; 0 if unknown
- * @param identity finds its successor after a load
+ * @param id the id in the feed's token, which is the consumer's position; 0 if unknown
+ * @param identity stays the same through loads, and so finds the successor
  */
 record FollowedTable(TableName name, int id, TableIdentity identity) {
   /** The table that has issued this token under this name. */

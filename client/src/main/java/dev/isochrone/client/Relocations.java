@@ -132,7 +132,8 @@ public final class Relocations {
 
   /**
    * Cancels a relocation. The old placement stays, and the regions that were to get the rows delete
-   * what they have received. Refused after the stage COPY.
+   * what they have received. Refused after the first stage, COPY, in which the new holders get the
+   * rows while the old placement is still in force.
    */
   public RelocationStatus cancel(int id) throws RefusedException {
     return client.askAnyNode(
@@ -172,6 +173,7 @@ public final class Relocations {
     }
     int lastId = status.orElseThrow().id();
     if (lastId > id && decided.isPresent()) {
+      // A relocation's id is a home version, so this waits for the client's directory to catch up.
       client.awaitDirectory(known -> known.overrides().versions().current() >= lastId);
       return new RelocationStatus(
           id,

@@ -26,7 +26,10 @@ interface RowMapping<T> {
 
   T toRow(ColumnView view, Key key, Document document);
 
-  /** Whether a row shows all fields of its document, so that a field that it lacks was removed. */
+  /**
+   * Whether the Java value of a row shows all fields of its document. If so, a field that an
+   * updated row lacks was removed. If not, an update keeps the fields that the value does not show.
+   */
   boolean showsAllFields();
 
   /** Rows as records, whose components are the key columns and the fields. */
@@ -44,7 +47,10 @@ interface RowMapping<T> {
       return new Records<>(type);
     }
 
-    /** Whether each component has the name of a column. Otherwise the view may be outdated. */
+    /**
+     * Whether each component has the present name of a column. Otherwise the view, the client's
+     * knowledge of the table's columns, may be outdated.
+     */
     static boolean namesColumns(ColumnView view, Class<? extends Record> type) {
       return components(type)
           .allMatch(name -> view.fieldOf(name).isPresent() && view.resolve(name).equals(name));
@@ -63,6 +69,8 @@ interface RowMapping<T> {
     public T toRow(ColumnView view, Key key, Document document) {
       TableSpec table = view.table();
       Map<String, Value> fields = new HashMap<>();
+      // A renamed column also answers to its stored name, the alias, which a component may still
+      // use.
       BiConsumer<String, Value> add =
           (name, value) -> {
             fields.put(name, value);

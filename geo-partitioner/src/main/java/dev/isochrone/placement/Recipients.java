@@ -12,11 +12,14 @@ import java.util.function.Supplier;
 
 /**
  * Decides to which regions the links of one region send a row. The recipients are the regions that
- * hold copies, and those that will need copies: the learners of a pending departure ({@link
- * CopyPlan}), and the other holders of a relocation. Thread-safe.
+ * hold copies, and those that will need copies. The latter are the other holders of a relocation,
+ * and the <b>learners</b> of a pending <b>departure</b>: while a region leaves the cluster, they
+ * get the rows of which they will hold copies in its place ({@link CopyPlan}). Thread-safe.
  *
  * <p>A link first asks {@code of} about a whole table, which needs no key. Only if the answer is
- * {@code SOME_ROWS} does it ask {@code isRecipient} about each row.
+ * {@code SOME_ROWS} does it ask {@code isRecipient} about each row. The answer {@code
+ * UNKNOWN_TABLE} makes the link wait, so this class also gives it for known tables whose changes
+ * may be neither sent nor left out.
  *
  * @param sender the region whose links ask
  */
@@ -98,8 +101,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
    * the row's home, or of its next home.
    *
    * <p>The sender sends a row whose home it never was only while a present or former home of the
-   * row departs. The reason is that a new leader repeats the hand-over of rows, and that pass can
-   * end after the removal. Its rows could then arrive after their deletions were forgotten.
+   * row departs. The reason is the <b>hand-over</b>, in which a partition sends its rows once more
+   * for the learners. A new leader repeats the hand-over, and that can end after the removal. Its
+   * rows could then arrive after their deletions were forgotten.
    */
   private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
     List<Region> departing = directory.departures().stream().map(Departure::region).toList();

@@ -23,7 +23,7 @@ public record Losses(SortedSet<Loss> losses, Duration watched, boolean isIncompl
    *
    * @param principal empty for callers without credentials
    * @param table empty if the action concerns the cluster
-   * @param isPartial the caller keeps the rows of some homes
+   * @param isPartial the grants would still permit the action for the rows of some homes
    */
   public record Loss(String principal, String action, String table, boolean isPartial)
       implements Comparable<Loss> {

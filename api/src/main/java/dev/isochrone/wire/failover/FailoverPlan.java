@@ -9,14 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The controllers' answer to a {@link FailoverOrder}.
+ * The controllers' answer to a {@link FailoverOrder}: which region inherits each table, and how far
+ * the failover has come. A dry run gets the same answer, as a preview.
  *
  * @param tables those with rows in the region; none if it was failed over before the request
  * @param isControllerAnswering whether a controller of the region has just answered; only a dry run
- *     asks
+ * asks
  * @param lease the length of the region leases that fence the region; empty if none are in force
  * @param homeVersion the cluster's home version after the request
- * @param cutWaitsFor for people; empty unless the region has an open cut
+ * @param cutWaitsFor says in words what the cut waits for; empty unless the region has an open cut,
+ * that is, its heirs have yet to undo its last transactions
  */
 public record FailoverPlan(
     Stage stage,
@@ -40,9 +42,12 @@ public record FailoverPlan(
   }
 
   /**
-   * Binds an order to the heirs of this plan, unless the order already expects other heirs. If all
-   * tables have the same heir, and the order names none, it also asks for that heir. So a nearer
-   * region that returns meanwhile changes nothing.
+   * Binds an order to the heirs of this plan, so that the failover does what the operator has
+   * previewed, or is refused. An order that already expects other heirs keeps them.
+   *
+   * <p>If all tables have the same heir, and the order names none, it also asks for that heir. By
+   * default the nearest region inherits, so otherwise a nearer region that returns meanwhile would
+   * change the heirs.
    */
   public FailoverOrder withHeirs(FailoverOrder order) {
     Map<TableName, Region> heirs = new HashMap<>();

@@ -6,12 +6,16 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import java.util.Map;
 
-/** The rows that a region serves as an heir in open failovers. Pure. */
+/**
+ * The rows that a region serves as an heir in open failovers. A failover is <b>open</b> until the
+ * heirs have received all that the failed region wrote, so late writes can still arrive. Pure.
+ */
 public record Inheritance(Directory directory, Region heir) {
   /**
-   * Whether a standby of the heir could take some of these rows. If so, the heir must be failed
-   * over before it is forgotten, because only a failover makes that standby keep the rows' late
-   * writes out.
+   * Whether a standby of the heir could take some of these rows. That matters if the heir is lost
+   * too, and an operator wants to give it up with {@code isochrone region forget}. If a standby
+   * could take the rows, the heir must be failed over first, because only a failover makes that
+   * standby keep the rows' late writes out.
    */
   public boolean canBePassedOn() {
     return directory.tables().values().stream()

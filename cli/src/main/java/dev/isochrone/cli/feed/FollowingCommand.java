@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** A command that takes changes until Ctrl-C or a limit. */
+/** A command that follows a feed: it takes changes until Ctrl-C or a limit. */
 abstract class FollowingCommand extends ClientCommand {
   private static final int STOP_SECONDS_MAX = 5;
 
@@ -59,8 +59,8 @@ abstract class FollowingCommand extends ClientCommand {
   }
 
   /**
-   * Runs a read. After a refusal that can pass, prints it and returns empty, so that the command
-   * goes on.
+   * Runs a read. After a refusal that may end by itself, prints it and returns empty, so that the
+   * command goes on.
    */
   final <T> Optional<T> unlessPassing(Read<T> read)
       throws RefusedException, InterruptedException, InputException {

@@ -32,7 +32,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code isochrone feed run}. */
+/**
+ * {@code isochrone feed run}: a <b>sink</b>, which sends a table's feed to Kafka. It reads as a
+ * member of a <b>group</b>, a named consumer whose position the cluster stores.
+ */
 @Command(
     name = "run",
     description = {
@@ -45,7 +48,7 @@ final class SinkCommand extends FollowingCommand {
 
   /**
    * After so many attempts to send an oversized change, the sink reads the batch again, because the
-   * group may have been reset.
+   * group's position may have been reset meanwhile.
    */
   private static final int OVERSIZED_ATTEMPTS_MAX = 120;
 
@@ -93,6 +96,7 @@ final class SinkCommand extends FollowingCommand {
           "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
               .formatted(member.definition().table(), sink.topic()));
       while (wanted() > 0) {
+        // After a refusal that may end by itself, unlessPassing prints it and returns empty.
         if (unlessPassing(() -> Optional.of(forward(client, member, sink))).isEmpty()) {
           LockSupport.parkNanos(RETRY_PAUSE.toNanos());
         }
@@ -107,9 +111,12 @@ final class SinkCommand extends FollowingCommand {
    */
   private boolean forward(IsochroneClient client, GroupMember member, KafkaSink sink)
       throws RefusedException, InterruptedException, InputException {
+    // The brokers fence a sink when a newer one connects, but also after a transaction that took
+    // too long. Only another member in the group shows that a newer sink is the cause.
     if (sink.isFenced() && !member.isAlone()) {
       throw new InputException("another sink has taken over this group; run only one");
     }
+    // Connecting makes this sink the only one that can write to Kafka for its group.
     sink.connect(); // Before the position is read, so that no earlier sink can still pass it.
     Optional<GroupMember.Batch> batch = member.poll();
     if (batch.isEmpty()) {

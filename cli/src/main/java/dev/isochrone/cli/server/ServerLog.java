@@ -57,7 +57,10 @@ final class ServerLog implements LogControl {
     return log;
   }
 
-  /** Enforces {@link LogOrder#mayBeVerbose}, also for loggers that inherit their level. */
+  /**
+   * Drops the messages below INFO of libraries that could log tokens, passwords or rows there. It
+   * enforces {@link LogOrder#mayBeVerbose}, also for loggers that inherit their level.
+   */
   private static final class QuietLibraries extends TurboFilter {
     @Override
     public FilterReply decide(

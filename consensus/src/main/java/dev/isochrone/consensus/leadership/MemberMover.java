@@ -38,7 +38,10 @@ public final class MemberMover {
   /** The member that the last step adds; empty for other steps. */
   private Optional<MemberId> joining = Optional.empty();
 
-  /** The members that this leader has added or found silent, the most recent one last. */
+  /**
+   * The members that this leader has added or found silent, the most recent one last. They may
+   * still be applying what they have missed, so they are the last choice for the next leader.
+   */
   private final List<MemberId> latecomers = new ArrayList<>();
 
   /**

@@ -9,8 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link LogShelf} of each group of a node. Failures are only logged, because the next start
- * finds the segments under either name. Thread-safe.
+ * The {@link LogShelf} of each Raft group of a node. Ratis reads its whole log at a start, although
+ * the store already contains most of it. So before the start, this class <b>shelves</b> the old
+ * segments: it renames them, so that Ratis ignores them. Only a recovery from the last checkpoint
+ * needs them, so they are deleted once a later checkpoint has passed them.
+ *
+ * <p>Failures are only logged, because the next start finds the segments under either name.
+ * Thread-safe.
  */
 final class LogShelves {
   private static final Logger LOG = LoggerFactory.getLogger(LogShelves.class);

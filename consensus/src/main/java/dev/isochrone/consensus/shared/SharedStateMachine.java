@@ -19,14 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that Raft drives for a {@link SharedLog}. It passes each section of an entry to
- * the state machine (the member) that the section's number names, and combines the members'
- * positions and states.
+ * The state machine that Raft drives for a {@link SharedLog}, one Raft group for several state
+ * machines, such as partitions. Each of these <b>members</b> has a number, and an entry has a
+ * <b>section</b> for each member's proposal. This class passes each section to the member that its
+ * number names, and combines the members' positions and states.
+ *
+ * <p>A <b>fork</b>, such as the child of a split, gets its first state when another member applies
+ * an entry. Until then it is <b>unborn</b>, and has no position that could hold the log back.
  */
 final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   private static final int NO_MEMBER = -1;
 
   private final SortedMap<Integer, SharedMember<?>> members;
+  /** The number of this log, which is also that of its founder; see {@code decode}. */
   private final int log;
 
   private final Batching batching;
@@ -35,7 +40,7 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   /** Waits until the log can be used, because state machines may use it when they learn to lead. */
   private final Runnable awaitStart;
 
-  /** The term in which this member leads; 0 if it does not. */
+  /** The term in which this server leads the log; 0 if it does not. */
   private long leaderTerm;
 
   SharedStateMachine(
@@ -139,7 +144,10 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     all().forEach(member -> member.onLeadershipChange(term, isLeader));
   }
 
-  /** The lowest position: the log is replayed from there. */
+  /**
+   * The lowest durable position of the members that are born. After a restart, the log is replayed
+   * from there.
+   */
   @Override
   public LogPosition durableUpTo() {
     return lowest(

@@ -94,7 +94,10 @@ public record FeedScope(
     return prefix.map(ScanRange::of).orElse(ScanRange.ALL);
   }
 
-  /** Tells the tokens of this scope from those of other scopes and clusters. */
+  /**
+   * A checksum that the feed's tokens carry. A token is a consumer's position, and is valid only
+   * for one scope and cluster, so this tells it from the tokens of others.
+   */
   public int fingerprint(ClusterId cluster) {
     CRC32C sum = new CRC32C();
     sum.update(

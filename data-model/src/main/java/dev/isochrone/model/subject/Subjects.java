@@ -25,6 +25,10 @@ import java.util.TreeMap;
 /**
  * All subjects of a cluster, with indexes for requests. Erased ones stay, so that their rows read
  * as absent and take no writes. Immutable.
+ *
+ * <p>A subject names its rows by <b>scopes</b>: whole tables, or key prefixes in them. Its <b>data
+ * key</b> encrypts these rows, and is stored encrypted by a <b>wrapping key</b> outside the
+ * cluster. Erasing a subject removes its data key.
  */
 public final class Subjects {
   public static final Subjects NONE = new Subjects(List.of());
@@ -77,7 +81,10 @@ public final class Subjects {
     return isEmpty() ? this : new Subjects(this, FIRST_IDS.of(present));
   }
 
-  /** Whether the directory of these subjects lacks the table, so that its subjects are unknown. */
+  /**
+   * Whether the table is not among those that were given to {@code in}, so that its first id, and
+   * thus its subjects, are unknown. Always false before {@code in} has given any.
+   */
   public boolean lacksTable(int id) {
     return !firstIds.isEmpty() && !firstIds.containsKey(id);
   }

@@ -48,7 +48,7 @@ public record Cut(
   }
 
   /**
-   * Whether this cut's region has lost the rows in this failover or later.
+   * Whether this cut's region has lost some rows to another home, in this failover or later.
    *
    * @param former the rows' former homes, each with the home version at which it lost them
    */

@@ -47,7 +47,7 @@ public sealed interface GlobalDirectoryCommand {
 
   /**
    * Wraps a command, and records the tables that it changes in the {@link TableHistory}, with this
-   * time.
+   * time. From that history, a backup learns when tables were created, changed or dropped.
    */
   record Timed(HlcTimestamp at, GlobalDirectoryCommand command) implements Feature {
     @Override

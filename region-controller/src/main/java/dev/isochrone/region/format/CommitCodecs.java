@@ -9,7 +9,15 @@ import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.tables.CommitCommand;
 import dev.isochrone.region.tables.Publication;
 
-/** Encodes staged commits. */
+/**
+ * Encodes the commands with which a staged commit changes the directory, and the directory's record
+ * of the commits that are open.
+ *
+ * <p>A command begins with its kind. {@code STAGE} closes tables and creates hidden ones. {@code
+ * INHERIT} gives a hidden table the moved homes of the table that it replaces. {@code DECIDE}
+ * decides a commit with patches, {@code SEAL} says that all rows are written, and {@code PUBLISH}
+ * or {@code ROLL_BACK} ends the commit.
+ */
 final class CommitCodecs {
   static final int COMMIT_STEP = 91;
   static final int RESERVE_TABLE_IDS = 92;
@@ -22,8 +30,10 @@ final class CommitCodecs {
   private static final int INHERIT = 6;
 
   /**
-   * Like STAGE, with a lock holder after each hidden table. It is used only if a hidden table has a
-   * lock holder.
+   * Like STAGE, with a lock holder after each hidden table. A hidden table has a lock holder if
+   * other transactions may still write the old table; for a patch, that is the id of the
+   * transaction whose row locks the hidden table stores. This kind is used only if a hidden table
+   * has a lock holder.
    */
   private static final int STAGE_WITH_HOLDERS = 7;
 

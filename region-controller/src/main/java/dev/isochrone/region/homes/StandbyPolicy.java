@@ -44,6 +44,7 @@ import java.util.Set;
 final class StandbyPolicy {
 
   private final Region region;
+  /** How long a region may lag before it counts as away. */
   private final Duration patience;
   private final Ticker ticker;
 
@@ -66,9 +67,9 @@ final class StandbyPolicy {
   }
 
   /**
-   * Whether regions may be barred now. None may while a staged commit is decided, so that the
-   * regions for which the commit waits stay the same. A restore of the directory relies on that to
-   * find out whether the commit has ended.
+   * Whether regions may be barred now. None may while a staged commit is decided but has not ended,
+   * so that the regions for which the commit waits stay the same. A restore of the directory relies
+   * on that to find out whether the commit has ended.
    */
   static boolean canBar(GlobalDirectoryState state) {
     return FormatFeature.BARRED_HEIRS.isOn(state.formatLevel())
@@ -81,8 +82,9 @@ final class StandbyPolicy {
   StandbyChoice choose(Directory directory, List<NodeStatus> nodes, boolean mayBar) {
     HomeVersions versions = directory.overrides().versions();
     StandbyChoice choice = versions.standbysOf(region);
-    // Nothing changes during a cut, because a new home version would restart its reverts. Nor does
-    // it while this region is failed over, or none of its nodes answers.
+    // Nothing changes while heirs revert the writes after a cut, because a new home version would
+    // restart their reverts. Nor does it while this region is failed over, or none of its nodes
+    // answers.
     if (!versions.openCuts().isEmpty()
         || versions.isFailedOver(region)
         || nodes.stream().noneMatch(node -> node.region().equals(region))) {
@@ -93,6 +95,8 @@ final class StandbyPolicy {
     Standbys standbys = new Standbys(directory);
     if (choice.isChanging()) {
       StandbyChoice ended = choice.ended();
+      // The regions that must catch up: the next standbys, and the barred regions whose bar this
+      // change ends.
       List<RegionEntry> next = new ArrayList<>(standbys.of(region, ended));
       choice.barred().stream()
           .filter(barred -> !choice.skips(barred))
@@ -167,10 +171,10 @@ final class StandbyPolicy {
   }
 
   /**
-   * The regions that are away from this one. A region lags if it is failed over, or if it has
-   * resolved this region's transactions half a patience less far than the best other region. It is
-   * away once it has lagged for the whole patience, or at once if the choice already avoids it
-   * next.
+   * The regions that are away from this one. A region lags if it is failed over, or if the resolved
+   * timestamp that it has received from this region is half the {@code patience} behind that of the
+   * best other region. It is away once it has lagged for the whole patience. A lagging region is
+   * away at once if the choice goes on avoiding it, or is changing to avoid it.
    *
    * <p>Comparing with the best region means that neither a clock nor a stall of the sender matters.
    */

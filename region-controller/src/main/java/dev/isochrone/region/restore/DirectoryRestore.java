@@ -31,11 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores a directory whose majority is lost, from the copies of nodes and controllers. The newest
- * copy becomes the first entry of a new Raft group, the next <b>generation</b>, which the other
- * controllers join. One controller is the restorer. It acts by itself if {@link
+ * Restores a directory whose majority is lost, from the copies of nodes and controllers. There are
+ * two kinds of directory, the global one and one in each region. Each is a Raft group of
+ * controllers, with commands {@code C} and a state {@code S}.
+ *
+ * <p>The newest copy becomes the first entry of a new Raft group, the next <b>generation</b>, which
+ * the other controllers join. One controller is the restorer. It acts by itself if {@link
  * Electorate#isRestorable} ({@link #advance}), and otherwise on an operator's order ({@code
- * execute}).
+ * execute}). It learns the state of the group from a <b>survey</b>, one round of questions to all
+ * controllers. An {@code Electorate} is what a survey says about the voters of this directory.
  *
  * <ol>
  * <li>It waits until the region leases that the lost majority granted have run out. Without an
@@ -118,6 +122,7 @@ public final class DirectoryRestore<C, S> {
   private record Gathered<S>(Known<S> known, NodeCopies copies) {}
 
   private final Subject<C, S> subject;
+  /** This controller's membership in the directory's Raft group, through all generations. */
   private final DirectorySeat<C, S> seat;
   private final ControllerRoster roster;
   private final Supplier<Survey> surveys;
@@ -232,11 +237,19 @@ public final class DirectoryRestore<C, S> {
     return restore(gathered, now, remaining, losses, caller);
   }
 
-  /** Founds the next generation from this disk's whole log. The disk must be the only member. */
+  /**
+   * Founds the next generation from this controller's whole log, although nothing is lost. The
+   * controller must be the group's only member. A cluster's only configured voter does this before
+   * other voters join, because with an empty disk it would found the first generation again.
+   */
   public void refound(Survey survey) throws IOException {
     found(seat.leaveWithWholeLog(), survey);
   }
 
+  /**
+   * Returns the lost directory. Refuses the operator's order if no restore is needed or possible,
+   * or if another controller is the restorer.
+   */
   private Known<S> checkLost(Survey survey) throws RefusedException {
     Electorate electorate = subject.electorate(survey);
     if (survey.hasEarlierRelease()) {
@@ -292,6 +305,7 @@ public final class DirectoryRestore<C, S> {
     return electorate.isRestorable() && electorate.restorer().equals(Optional.of(roster.self()));
   }
 
+  /** Whether this controller is the only member of a group that has no directory. */
   private boolean isAloneAndEmpty() {
     return seat.leadsEmptyGroup() && seat.directory().group().members().size() == 1;
   }
@@ -347,6 +361,7 @@ public final class DirectoryRestore<C, S> {
     boolean isComplete = false;
     if (isComplete(survey)) {
       S logged = seat.leaveWithWholeLog();
+      // The log is preferred only if it is at least as new as the copies.
       if (subject.newer(logged, newest).equals(logged)) { // An older disk proves nothing.
         try {
           restored = subject.giveUp(logged, losses);

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The copies of the directories that the nodes with partitions have. No node has acted on a newer
- * directory than its copy, so the newest copy of all has every change that took effect.
+ * What the nodes answer when a controller collects their copies of the directories, to restore a
+ * directory that has lost its majority. Only nodes with partitions are asked. No node has acted on
+ * a newer directory than its copy, so the newest copy of all has every change that took effect.
  *
  * @param asked the nodes, with their regions
  * @param copies those of the nodes that answered
@@ -70,7 +71,12 @@ record NodeCopies(SortedMap<NodeId, Region> asked, Map<NodeId, NodeCopy> copies)
         .allMatch(region -> 2 * count(copies.keySet(), region) > count(asked.keySet(), region));
   }
 
-  /** Describes a restore from these copies. */
+  /**
+   * Describes a restore from these copies.
+   *
+   * @param version that of the restored directory
+   * @param isComplete whether a controller's log proves that no committed change is missing
+   */
   RestoreReport report(long version, boolean isComplete) {
     return new RestoreReport(
         version,

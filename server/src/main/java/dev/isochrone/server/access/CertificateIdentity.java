@@ -18,14 +18,17 @@ import javax.naming.ldap.Rdn;
 
 /** Reads the identity in a client certificate that the TLS handshake has verified. */
 final class CertificateIdentity {
+  /** The numbers by which X.509 tags the kinds of alternative names, here and in {@code URI}. */
   private static final int DNS_NAME = 2;
   private static final int URI = 6;
 
   private CertificateIdentity() {}
 
   /**
-   * The name is the common name. Without one it is the first URI or DNS name, as in certificates of
-   * SPIFFE, or else the serial number.
+   * Returns the certificate's name and region. The name is the common name. Without one it is the
+   * first URI or DNS name, as in certificates of SPIFFE, or else the serial number.
+   *
+   * <p>A URI of the form {@code isochrone://region/NAME} gives the region, and never the name.
    */
   static Identity of(X509Certificate certificate) {
     List<String> uris = alternativeNames(certificate, URI);

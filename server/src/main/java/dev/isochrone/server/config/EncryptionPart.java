@@ -9,7 +9,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Encryption at rest in a node's configuration file; see {@link EncryptionConfig}. */
+/**
+ * Encryption at rest in a node's configuration file; see {@link EncryptionConfig}. A component is
+ * null if the file leaves it out.
+ *
+ * @param kmsEndpoint replaces the regional endpoint of AWS KMS
+ * @param regionKeys the file with the region's encrypted data keys, in a cluster without
+ * controllers
+ * @param rewriteAtStart whether a start first encrypts the whole disk with the current data key
+ */
 public record EncryptionPart(
     @Nullable Vault vault,
     @Nullable String kmsEndpoint,

@@ -20,7 +20,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Converts the changes between two sets of tables to and from protobuf. Pure. */
+/**
+ * Converts the changes between two sets of tables to and from protobuf. A directory can have
+ * thousands of tables, so a server that fetches it names the tables that it has by their {@code
+ * checksum}, and gets only the difference. A set also has a <b>history</b>, the list of the last
+ * changes of its tables; a delta says how many of these stay, and adds the new ones. Pure.
+ */
 public final class TableSetWire {
   private static final Summary<TableSpec, Long> CHECKSUM =
       Summary.sum(table -> Murmur3.of(CatalogWire.encode(table)).high());

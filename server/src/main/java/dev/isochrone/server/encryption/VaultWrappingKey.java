@@ -23,7 +23,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * A key of Vault's transit engine, 1.13 or newer. It must be of an AEAD type, as the default is.
+ * A key of Vault's transit engine, 1.13 or newer, with which Vault encrypts (<b>wraps</b>) the
+ * cluster's data keys. It must be of an AEAD type, as the default is.
  */
 final class VaultWrappingKey implements WrappingKey {
 

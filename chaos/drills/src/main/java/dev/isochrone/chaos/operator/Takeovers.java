@@ -78,7 +78,8 @@ final class Takeovers {
     }
     long orderedNanos = ticker.nanos();
     int origin = origin(region(line)).orElseThrow();
-    // While the command runs, a provisional record stands in for it, which assumes no leases.
+    // While the command runs, a provisional record stands in for it, which assumes no leases. The
+    // last argument, the time of the failback, is MAX_VALUE until there is one.
     Takeover feared =
         new Takeover(
             origin,

@@ -49,11 +49,13 @@ final class LoadWorkload implements WorkloadDefinition {
   /** The loads that have committed, or may have. The empty table is number 0. */
   @GuardedBy("this") private final Set<Integer> possible = new HashSet<>(Set.of(0));
 
+  /** The numbers of the loads that readers have found. */
   @GuardedBy("this") private final Set<Integer> read = new HashSet<>();
 
   /** The last load that was acknowledged or read. */
   @GuardedBy("this") private int newest;
 
+  /** The number of the last load that has begun. */
   private int begun; // Only one thread at a time loads.
 
   LoadWorkload(WorkloadContext context) {

@@ -187,7 +187,11 @@ public final class FailoverChecker {
   /**
    * Returns the history that the heir continued. Recorded writes are refused. Reads and failed
    * conditions are left out if they show a recorded write, or if the failed region may have
-   * answered them between its first late write and its fence. Each {@link HeirRewrite} is undone.
+   * answered them between its first late write and its <b>fence</b>, the time from which it must
+   * not serve any more.
+   *
+   * <p>When a late write arrives, the heir writes its own row again with a new version. No client
+   * wrote that version, so each such {@link HeirRewrite} is undone here.
    *
    * @param history may have rows of other regions, too
    */

@@ -63,6 +63,7 @@ public final class HomeChecker {
             .map(writes -> version(writes.get(0)).origin())
             .distinct()
             .count();
+    // The verdict is inconclusive if only one region took writes, because then no move was tested.
     return checker.findings.verdict(Math.max(0, homes - 1), "writes of a second region");
   }
 

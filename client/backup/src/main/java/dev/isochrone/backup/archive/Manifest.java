@@ -19,8 +19,10 @@ import java.util.stream.Stream;
 
 /**
  * The state of a backup: which tables it has, and which files hold their rows and definitions. Rows
- * are in the {@link Chain chains} of each table. Definitions are in <b>catalogs</b>, which are
- * copies of the cluster's directory, users and subjects.
+ * are in the {@link Chain chains} of each table. A <b>chain</b> is a full copy of the table as of
+ * one moment, its <b>base</b>, followed by the later changes. Definitions are in <b>catalogs</b>,
+ * which are copies of the cluster's directory, users and subjects. A <b>prune</b> deletes what only
+ * the moments before some time need.
  *
  * <p>Only the manifest with the greatest number counts, and only the files that it names. So the
  * backup process can be killed at any point.
@@ -33,7 +35,8 @@ import java.util.stream.Stream;
  * @param catalogs the oldest first; at least one
  * @param tables by their ids
  * @param history when tables were created, altered and dropped
- * @param branches the changes that were saved while regions were away
+ * @param branches the changes that were saved while regions were away. A table's chain stops while
+ * one of its homes is away, so a <b>branch</b> continues it with the changes of the other homes
  */
 public record Manifest(
     long number,
@@ -147,6 +150,10 @@ public record Manifest(
     return with(history.plus(last, readAt, next));
   }
 
+  /**
+   * Notes a period in which a table's name, definition or rows are unknown, so that the table can't
+   * be restored to it.
+   */
   public Manifest plus(SavedHistory.Doubt doubt) {
     return with(
         new SavedHistory(
@@ -200,8 +207,8 @@ public record Manifest(
 
   /**
    * Whether a prune keeps a branch. A branch is useless once the chain that it continues is pruned.
-   * That can happen, because a branch can begin before the floor if its table's chain has gone on
-   * for a moment.
+   * That can happen even if the branch has moments from the floor on, because a branch can begin
+   * before the floor if its table's chain has gone on for a moment.
    */
   private static boolean isNeeded(
       Map<Integer, SavedTable> kept, Branch branch, HlcTimestamp floor) {

@@ -24,7 +24,9 @@ import java.util.function.BiPredicate;
  * found}. Not thread-safe.
  */
 final class ErasedRows {
+  /** The moment to which the backup is restored. */
   private final HlcTimestamp moment;
+  /** One test for each erasure: whether it covers the version with this key and time. */
   private final List<BiPredicate<Key, HlcTimestamp>> byKey;
 
   /**
@@ -34,6 +36,7 @@ final class ErasedRows {
    */
   private final Map<Key, HlcTimestamp> found = new HashMap<>();
 
+  /** Whether all rows of the table are left out. */
   private boolean hasAll;
 
   ErasedRows(HlcTimestamp moment, List<BiPredicate<Key, HlcTimestamp>> byKey) {
@@ -108,6 +111,9 @@ final class ErasedRows {
   boolean addByLaterKey(
       PartReader reader, Selection.Part part, LaterKey laterKey, ErasedPrefixes prefixes)
       throws IOException, FormatException {
+    // This pass notes its results in own first, because a later version can take them back. The set
+    // unknown has the rows whose later key is not known so far, and ended has those that were
+    // deleted after the moment.
     ErasedRows own = new ErasedRows(moment, List.of());
     Set<Key> unknown = new HashSet<>();
     Set<Key> ended = new HashSet<>();
@@ -146,6 +152,7 @@ final class ErasedRows {
     if (isErased) {
       found.put(version.key(), HlcTimestamp.MAX);
     } else {
+      // The last hidden time: that of a deletion, or else the time just before this version.
       long upTo = version.time().packed() - (version.document().isEmpty() ? 0 : 1);
       found.replace(version.key(), HlcTimestamp.MAX, new HlcTimestamp(upTo));
     }

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  *
  * @param moment the last moment that the backup has for all homes; that of the restore if no rows
  * are older
- * @param away empty if no rows are older
+ * @param away the regions whose latest rows are missing; empty if no rows are older
  * @param directory the first directory that was saved after {@code moment}; it tells the rows'
  * homes
  * @param globalTables the ids of the global tables with an away home. Such a table stores each row
@@ -43,8 +43,9 @@ record OlderRows(
   /**
    * Finds the older rows of a restore. Refuses tables whose older rows would not fit the others.
    *
-   * @param backups as they were read
-   * @param selection from these backups {@linkplain Backup#without without} the regions
+   * @param backups as they were read, so their moments are those with the rows of all homes
+   * @param selection the tables and the moment to restore, chosen from these backups {@linkplain
+   * Backup#without without} the regions
    */
   static OlderRows of(List<Backup> backups, Selection selection, Set<Region> away)
       throws IOException {
@@ -53,6 +54,8 @@ record OlderRows(
     if (moment.equals(selection.moment())) {
       return new OlderRows(moment, Set.of(), first.newest().directory(), Set.of());
     }
+    // A backup that lacks the restore's moment, because it waits for an away home. Its first
+    // catalog after the older moment has the directory.
     Backup waiting =
         backups.stream()
             .filter(backup -> !backup.moments().contains(selection.moment()))
@@ -82,6 +85,10 @@ record OlderRows(
     return older;
   }
 
+  /**
+   * The last moment, up to the restore's, at which every backup has the selected tables with the
+   * rows of all homes.
+   */
   private static HlcTimestamp lastWholeMoment(List<Backup> backups, Selection selection)
       throws BackupException {
     Set<Integer> ids =
@@ -104,8 +111,9 @@ record OlderRows(
   }
 
   /**
-   * Refuses a table with older rows if its chain begins after {@code moment}, or if it does not
-   * have one definition from then to the restore's moment, {@code later}.
+   * Refuses a table with older rows if its chain, the saved rows and their later changes, begins
+   * after {@code moment}. Also refuses it if it does not have one definition from then to the
+   * restore's moment, {@code later}.
    */
   private void check(Selection.Part part, HlcTimestamp later) throws BackupException {
     TableSpec table = part.table().spec();

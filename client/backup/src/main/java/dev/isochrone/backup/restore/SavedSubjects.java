@@ -33,8 +33,9 @@ import java.util.stream.Stream;
  * is erased, and it creates the subjects in another cluster. Not thread-safe.
  *
  * <p>A subject names its rows by <b>scopes</b>: a whole table, or a digest of the table's id and a
- * key prefix. A restored table has a new id, so the digests must be computed again. The prefixes
- * are not saved, so {@code find} collects them from the rows.
+ * key prefix. The id in a scope is the table's <b>first id</b>, which it had before any load gave
+ * it another one. A restored table has a new id, so the digests must be computed again. The
+ * prefixes are not saved, so {@code find} collects them from the rows.
  */
 final class SavedSubjects {
   private final Subjects saved;
@@ -44,6 +45,7 @@ final class SavedSubjects {
   /** The key prefixes of the rows that were found so far, by the name of their subject. */
   private final Map<String, Set<Key>> values = new HashMap<>();
 
+  /** Caches the names of each table's homes, by the table's id. */
   private final Map<Integer, List<String>> homes = new HashMap<>();
 
   /**
@@ -75,6 +77,11 @@ final class SavedSubjects {
     return subject;
   }
 
+  /**
+   * Whether a saved subject is erased: in the backup, by the operator's declaration, or since the
+   * backup in the cluster. The cluster's subject counts as the same one only if it has the same
+   * name and wrapping key.
+   */
   boolean isErased(Subject subject) {
     return subject.isErased()
         || erased.contains(subject.name())

@@ -6,11 +6,13 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.time.Duration;
 
 /**
- * How often a backup begins a new chain.
+ * How often a backup begins a new <b>chain</b> of a table: a full copy of its rows, the
+ * <b>base</b>, followed by the changes from the table's feed. A multi-master table without history
+ * has no feed, so its chain is only a <b>scan</b> of its present rows.
  *
  * @param baseEvery for tables with a feed. It bounds the changes that a restore replays
  * @param scanEvery for multi-master tables without history, which lose up to this much in a restore
- * @param scansAfter earlier scans are repeated at once
+ * @param scansAfter scans from before this time are repeated at once; MIN for no such limit
  */
 public record Schedule(Duration baseEvery, Duration scanEvery, HlcTimestamp scansAfter) {
   /**

@@ -11,8 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles scalars into kernels, for one run of a fragment. A fragment calls only built-in
- * routines, so an operator can be recognized by its name.
+ * Compiles scalar expressions into <b>kernels</b>, which compute an expression for a whole batch of
+ * rows, and return a vector of values. An instance serves one run of a fragment, the part of a plan
+ * that runs at a partition. A fragment calls only built-in routines, so an operator can be
+ * recognized by its name.
+ *
+ * <p>A value is <b>small</b> if a {@code long} and a decimal scale can stand for it. Some operators
+ * and conversions have fast loops for small values. Everything else is evaluated in the ordinary
+ * way, row by row.
  */
 record Kernels(Execution run) {
   /** Each level holds a vector, so deeper parts of a scalar go row by row. */
@@ -71,6 +77,7 @@ record Kernels(Execution run) {
   private Vector apply(
       Scalar.Call call, SmallOperator operator, Vector left, Vector right, Batch batch) {
     Vector results = batch.newVector(call.type());
+    // An integer result must fit its type, such as 32 bits for int4.
     int bits = results.kind() == Vector.Kind.INTEGER ? Byte.SIZE * call.type().length() : Long.SIZE;
     for (int i = 0; i < batch.count(); i++) {
       int row = batch.row(i);

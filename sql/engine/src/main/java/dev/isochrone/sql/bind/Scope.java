@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * The names that a part of a statement can use. Scopes nest, and a name is searched from the
  * innermost one outwards.
  *
- * @param ranges the items of {@code FROM}
+ * @param ranges the items of {@code FROM}, such as tables, subqueries and joins. A range is
+ * <b>open</b> if its columns can be named without its name; the parts of a join are not, because
+ * the join has their columns
  * @param commonTables the queries of {@code WITH}. Each call of a supplier is one use of its query
  * @param view the view whose text is being bound, if any
  * @param variables those of a function of PL/pgSQL
- * @param enclosing the clause that has this subquery
+ * @param enclosing the binder of the outer query's clause that has this subquery. An aggregate of
+ * only outer columns belongs to that clause
  */
 public record Scope(
     @Nullable Scope outer,
@@ -63,7 +66,10 @@ public record Scope(
     return innermost(scope -> Optional.ofNullable(scope.commonTables.get(name)));
   }
 
-  /** The slots behind the names of the innermost query. */
+  /**
+   * The slots behind the names of the innermost query. A <b>slot</b> is the place where the plan
+   * keeps one value of the current row.
+   */
   Set<ValueSlot> ownSlots() {
     return Scalars.slots(
         Stream.concat(

@@ -24,10 +24,11 @@ import java.util.function.Predicate;
  * Arranges tables in trees, from which {@link LocalityGuess} derives localities. Each table belongs
  * to the parent of its strongest foreign key, its <b>owner</b>. For example, {@code order_lines}
  * may refer to both {@code orders} and {@code products}, and belongs to {@code orders} if that key
- * cascades.
+ * cascades. The rows of one tree can share their homes.
  *
  * <p>A tree is <b>shared</b> if it has reference data for other trees: a tree with at least as many
- * tables refers to it, or the tenants' tree does, directly or not.
+ * tables refers to it, or the tenants' tree does, directly or not. The maps and sets name tables by
+ * their OIDs.
  */
 final class TableTrees {
   private final ListMultimap<Integer, Reference> incoming;
@@ -57,7 +58,8 @@ final class TableTrees {
                     .filter(Reference::isMandatory)
                     .map(key -> key.child().oid())
                     .toList());
-    // The criteria, from the weightiest. A key is mandatory if each child must have a parent.
+    // The criteria, from the weightiest. A key gives a home if the child already takes its home
+    // from it, by home_of. A key is mandatory if each child must have a parent.
     Comparator<Reference> strength =
         Comparator.comparing(Reference::givesHome)
             .thenComparing(key -> key.isMandatory() && belowTenants.contains(key.parent().oid()))
@@ -98,6 +100,7 @@ final class TableTrees {
     return Sets.newHashSet(Traverser.forGraph(next).breadthFirst(start));
   }
 
+  /** Whether a child could take its home by this key, which must be valid and have one column. */
   static boolean canGiveHomes(Reference key) {
     return key.key().isValid() && key.childColumns().size() == 1;
   }

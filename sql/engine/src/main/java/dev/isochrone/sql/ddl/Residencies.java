@@ -34,7 +34,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives existing tables a residency, and keeps their indexes and foreign keys within it. */
+/**
+ * Gives existing tables a residency, and keeps their indexes and foreign keys within it.
+ *
+ * <p>A <b>residency</b> names the residency domains that a table's rows must not leave. With
+ * <b>residency by home</b>, each row stays in the domain of its own home. If there are several
+ * domains, no node can then read all rows: {@code Border.divides} is true for such a table, and SQL
+ * sees only the rows inside its node's domain.
+ */
 final class Residencies {
   private Residencies() {}
 
@@ -44,7 +51,8 @@ final class Residencies {
 
   /**
    * The last part of {@code ALTER TABLE ... SET (...)}, after the other options have placed the
-   * table.
+   * table. It applies the option {@code residency} if there is one. In any case it checks that the
+   * foreign keys to the table still keep values within their domains.
    */
   static void apply(Editor editor, Table table, List<Option> all) {
     List<Option> own = all.stream().filter(Residencies::isSetBy).toList();
@@ -159,6 +167,7 @@ final class Residencies {
                 TableAttributes.DEFAULT));
   }
 
+  /** Plans the rewrite that gives a table its residency, and tells the user what changes. */
   private static void plan(Edit edit, Table table, TableOptions options) {
     Placement next = options.placementOf(table);
     List<String> homes =
@@ -218,7 +227,10 @@ final class Residencies {
         });
   }
 
-  /** Each child must find its parent in its own domain, and no view may keep rows outside. */
+  /**
+   * Checks the foreign keys and views of a table that has got a residency. Each child must find its
+   * parent in its own domain, and no materialized view may keep rows outside.
+   */
   private static void checkRelations(Editor editor, Table converted) {
     Schema schema = editor.view().schema();
     Table table = editor.view().current(converted);
@@ -261,7 +273,11 @@ final class Residencies {
     }
   }
 
-  /** Places an index that lacks the home column in one region of each domain. */
+  /**
+   * Returns the placement of an index that lacks the home column, for a table with residency by
+   * home. The entries can't follow the homes of their rows, so each domain keeps its entries in one
+   * region: this node's region in its own domain, and otherwise the domain's first region.
+   */
   static Placement ofIndex(Edit edit, Table table, Part.Indexed index) {
     Placement rows = table.spec().placement();
     DomainLog.checkIsOn(edit.store());

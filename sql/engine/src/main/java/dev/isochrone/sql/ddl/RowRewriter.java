@@ -42,8 +42,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does the copying of a {@link Rewrite}: converts a table's rows to the new layout, and writes them
- * with their index entries into the transaction's private rows of the replacement. An online
- * rewrite also removes and adds single rows, to catch up with other writers.
+ * with their index entries into the <b>replacement</b>, the new table that takes the old one's
+ * place at the commit. Until then, only the transaction sees these rows. An online rewrite lets
+ * other transactions write the old table meanwhile, so it also removes and adds single rows, to
+ * catch up with them.
  */
 final class RowRewriter {
   private final Rewrite rewrite;
@@ -60,7 +62,10 @@ final class RowRewriter {
   /** Makes the new hidden keys of this rewrite unpredictable. */
   private final long salt;
 
-  /** Prepares the copying. The workspace of the transaction must have the edit. */
+  /**
+   * Prepares the copying. The transaction's workspace must already have the edit, so that {@code
+   * edit} gives the table's new definition.
+   */
   RowRewriter(Rewrite rewrite, Edit edit, SqlTransaction transaction) {
     this.rewrite = rewrite;
     this.before = rewrite.before();
@@ -75,7 +80,10 @@ final class RowRewriter {
     this.salt = context.random();
   }
 
-  /** Whether each row stays in its home. A row that moved here would leave its children behind. */
+  /**
+   * Whether each row stays in its home, because the table has homes by row before and after, from
+   * the same columns. If the rewrite moved such a row, its children would stay behind.
+   */
   private boolean keepsHomes() {
     return before.isByRow()
         && after.isByRow()
@@ -96,7 +104,10 @@ final class RowRewriter {
     return Reference.homeKey(context.schema(), after).filter(any -> isPlaced);
   }
 
-  /** Begins the replacement with all rows that a transaction reads. */
+  /**
+   * Empties the replacement, and fills it with all rows that {@code source} reads. Throws if two
+   * rows get the same new key.
+   */
   void copyAll(SqlTransaction source, Workspace workspace, Consumer<RowProgress> afterBatch) {
     RowHomes homes = homesIn(source);
     placingKey().filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
@@ -188,15 +199,17 @@ final class RowRewriter {
   }
 
   /**
-   * Returns the hidden key of a row's copy. A row that has a hidden key keeps it, so that an
-   * erasure by that key finds the row in backups. A new one is a hash of the old key: it looks
-   * random, but is the same for each version of the row.
+   * Returns the hidden key of a row's copy: a generated part of the stored key that no column
+   * shows. A row that has a hidden key keeps it, so that an erasure by that key finds the row in
+   * backups. A new one is a hash of the old key: it looks random, but is the same for each version
+   * of the row.
    */
   private KeyPart hiddenKey(@Nullable Object[] row) {
     Key key = RowCodec.keyOf(row);
     if (before.codec().hasHiddenKey()) {
       return KeyValues.last(key);
     }
+    // A global table stores each row under every home, and all of these must give the same hash.
     Key ofOneHome = before.isGlobal() ? HomeKeys.withHome(key, before.homes().get(0)) : key;
     ByteBuffer hash =
         ByteBuffer.wrap(Sha256.of(new ByteWriter().u64(salt).raw(KeyTuple.encode(ofOneHome))));

@@ -52,6 +52,9 @@ public final class Fragment {
   private final Optional<Stage> reduction;
   private final List<ValueSlot> outputs;
   private final int slotCount;
+  /**
+   * The settings of the statement's session that functions can depend on, such as the time zone.
+   */
   private final Surroundings session;
 
   Fragment(
@@ -85,9 +88,12 @@ public final class Fragment {
   }
 
   /**
-   * Runs over the next rows of a partition.
+   * Runs over the next rows of a partition. An error of SQL is not thrown, but encoded in the
+   * page's output. A page also ends at a row that needs a large value; that row is <b>deferred</b>,
+   * which means that the output leaves it to the gateway.
    *
    * @param skip the {@code unfinished} of the page before
+   * @param rowsMax the page may end after so many rows of output
    */
   public Page run(Partition partition, long skip, long rowsMax) {
     return run(partition, skip, rowsMax, OUTPUT_BYTES_MAX);
@@ -122,7 +128,11 @@ public final class Fragment {
         pager.unread());
   }
 
-  /** Combines the outputs of pages into one, if that can make them smaller and fits the memory. */
+  /**
+   * Combines the outputs of pages into one, by running the reduction once more over them, for
+   * example to add up partial sums. Returns the pages as they are if there is no reduction, if a
+   * page has a deferred row, or if the merge fails, as for lack of memory.
+   */
   public List<Bytes> merge(List<Bytes> pages) {
     if (reduction.isEmpty()
         || pages.size() < 2

@@ -56,10 +56,17 @@ public final class SessionLocks {
   private final List<NamedLock> inOrder = new ArrayList<>();
   private final Multiset<NamedLock> ofSession = HashMultiset.create();
 
-  /** The locks that were added to {@link #ofSession} since the last unlock, the newest first. */
+  /**
+   * The locks that were added to {@link #ofSession} since the last unlock, the newest first. A
+   * statement that runs again after a conflict must first give back its session locks, or it would
+   * hold them twice; see {@code undoSince}.
+   */
   private final Deque<NamedLock> undoable = new ArrayDeque<>();
 
-  /** How often the session has locked or unlocked. A mark is a value of this count. */
+  /**
+   * How often the session has taken or released a lock of the session. A mark is a value of this
+   * count.
+   */
   private long changeCount;
 
   public SessionLocks(
@@ -101,8 +108,8 @@ public final class SessionLocks {
   }
 
   /**
-   * Like {@link #lockTable}, but it leaves the queue after short waits, so that later requests can
-   * pass.
+   * Like {@link #lockTable}, but it leaves the queue after short waits, and then asks again. A
+   * waiting request holds up later ones, and these can pass in between.
    */
   public void lockGently(TableSpec table, LockMode mode) {
     lockGently(new NamedLock(LockName.ofTable(table.id()), mode), () -> {});
@@ -172,6 +179,7 @@ public final class SessionLocks {
 
   /** Returns false if it would have to wait, and may not. */
   public boolean lockForTransaction(NamedLock lock, boolean waits) {
+    // A temporary table belongs to this session alone, so it needs no lock.
     if (lock.name().isTable() && Temporary.hasId(lock.name().key())) {
       return true;
     }

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Returns the rows of a catalog table that have certain values in one of its {@link
  * SystemTable#keys}.
  *
- * <p>Catalog rows are computed on demand. A join opens this node for each outer row, so the node
- * asks the table's source only for new values, and keeps the rows for the rest of the run.
+ * <p>Catalog rows are computed on demand. A join opens this plan node for each outer row, so the
+ * node asks the table's source only for new values, and keeps the rows for the rest of the plan's
+ * execution.
  */
 public record CatalogLookup(
     SystemTable table, List<ValueSlot> outputs, ValueSlot column, IndexPath.Equality equality)
@@ -37,6 +38,7 @@ public record CatalogLookup(
     final ListMultimap<Object, @Nullable Object[]> rows = ArrayListMultimap.create();
     final Set<Object> asked = new HashSet<>();
     long computed;
+    /** Whether {@code rows} has the whole table, so that no key needs asking any more. */
     boolean isWhole;
   }
 

@@ -21,8 +21,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the groups for one run of an {@link Aggregate}. A <b>state</b> is the partial result of
- * one call for one group, such as the sum so far.
+ * Computes the groups for one execution of an {@link Aggregate}. A <b>call</b> is one aggregate
+ * function, such as {@code sum(x)}. A <b>state</b> is the partial result of one call for one group,
+ * such as the sum so far. An aggregate can be one of several phases: it may read the states of an
+ * earlier phase instead of rows ({@code readsStates}), and give states to a later phase instead of
+ * results ({@code givesStates}).
  *
  * <p>If the states of all calls are small and can be merged, the groups are kept in a hash table.
  * Each time that the table is full, its groups go to a sort, and the states with equal keys are

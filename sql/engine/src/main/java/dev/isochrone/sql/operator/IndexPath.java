@@ -27,13 +27,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One way to read a table: an index, and what the conditions of a query say about its columns.
+ * One way to read a table: an index, and what the conditions of a query say about its columns. The
+ * index may be the table's own stored key ({@code Index.isKey}).
  *
  * <p>For an index on {@code (a, b, c)}, the condition {@code a = 1 AND b > $1} gives one equality
  * and a lower bound for {@code b}. The path holds expressions, and {@code evaluate} turns them into
  * a {@link Lookup} with values.
  *
- * @param keys the columns and expressions of the index, over the slots of the scan
+ * @param keys the columns and expressions of the index, in terms of the scan's output values
  * @param equalities one for each of the leading keys that the conditions fix
  * @param from the lower bounds of the keys after the equalities
  * @param to the upper bounds of those keys
@@ -96,15 +97,18 @@ public record IndexPath(
     }
   }
 
-  /** Whether it has a value for each column. */
+  /**
+   * Whether the equalities give a value for each column of the index. Except in the table's own
+   * key, {@code IS NULL} does not count as a value.
+   */
   public boolean isWhole() {
     return equalities.size() == keys.size()
         && (index.isKey() || equalities.stream().noneMatch(Equality::isNullTest));
   }
 
   /**
-   * Whether it names unique values, or values of the {@code home_of} column. For such a lookup, a
-   * {@link HomeSearch} asks only some homes.
+   * Whether it names unique values, or values of the {@code home_of} column, which refers to the
+   * parent whose home the row shares. For such a lookup, a {@link HomeSearch} asks only some homes.
    */
   public boolean findsHomes() {
     return (isWhole() && index.isUnique() && !index.isDeferrable())
@@ -158,7 +162,10 @@ public record IndexPath(
         : Optional.of(new IndexPath(index, keys, equalities, List.of(), List.of(), isCovered));
   }
 
-  /** The lookup for the current row. It has no prefix if a value is null. */
+  /**
+   * The lookup for the current row. Its prefixes are all combinations of the equalities' values. If
+   * a value or bound is null, it has no prefix, and so finds no row.
+   */
   public Lookup evaluate(Execution run) {
     if (index.isInverted()) {
       TokenQuery query =
@@ -192,7 +199,7 @@ public record IndexPath(
         index, hasNullBound ? List.of() : Lists.cartesianProduct(choices), first, last, isCovered);
   }
 
-  /** Whether its values are the same throughout a run. */
+  /** Whether its values are the same throughout one execution of the plan. */
   public boolean isFixed() {
     return scalars().stream().allMatch(Scalars::isFixed);
   }

@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows by their positions. Those that don't fit its memory go to the statement's file, and it keeps
- * the blocks that were read last. All rows have the same number of values, at least one.
+ * A list of rows that can be read at any position, and may be larger than memory. Whenever its
+ * memory is full, the rows go to the statement's temporary file, in blocks. The blocks that were
+ * read last stay cached. All rows have the same number of values, at least one.
  */
 final class SpillingList {
   private static final int BLOCK_BYTES = 16 << 10;
@@ -28,14 +29,17 @@ final class SpillingList {
   private record Block(long from, long to) {}
 
   private final Memory.Account memory;
+  /** The rows after the spilled ones, which are still in memory. */
   private final List<@Nullable Object[]> tail = new ArrayList<>();
   private final List<Block> blocks = new ArrayList<>(0);
 
   /** The position of each block's first row. */
   private final List<Integer> starts = new ArrayList<>(0);
 
+  /** The cached blocks by their numbers, the least recently used first. */
   private final Map<Integer, List<@Nullable Object[]>> kept =
       new LinkedHashMap<>(KEPT_BLOCKS, 1, /* accessOrder= */ true);
+  /** The number of rows in the file. */
   private int spilled;
   private int width;
 

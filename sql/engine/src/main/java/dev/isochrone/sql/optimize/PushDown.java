@@ -80,6 +80,7 @@ final class PushDown {
    * node above.
    */
   private Node grow(Node node) {
+    // A range scan takes no values from an outer row, and reads by the table's own key.
     if (node instanceof TableScan scan) {
       boolean isRange =
           scan.outerSlots().isEmpty()
@@ -117,6 +118,8 @@ final class PushDown {
       first = first.inputs().get(0);
     }
     Node right = join.right();
+    // The hash table is preferred if the joins begin with a whole scan of many rows, at least half
+    // of these reach this join, and the lookup's table has a sample for its estimates.
     if (first instanceof Remote outer
         && 2 * estimates.rows(join.left()) >= estimates.rows(outer)
         && right instanceof KeyLookup lookup
@@ -191,7 +194,8 @@ final class PushDown {
 
   /**
    * Whether a join at the top of a chain gains by travelling: its partners are in the same
-   * partition, or it drops more than half of the rows.
+   * partition, or it drops more than half of the rows. The estimate for the right side is the
+   * number of partners of one row.
    */
   private boolean isWorthIt(Join join) {
     return (join.right() instanceof KeyLookup lookup
@@ -255,6 +259,8 @@ final class PushDown {
      * broadcast. That is false for the hash table that replaces a lookup
      */
     private boolean canRun(Node node, boolean canSendKeys) {
+      // The right side of a join is a KeyLookup, which finds each row's partners by an index, or a
+      // Probe, which finds them in a hash table.
       if (node instanceof KeyLookup lookup) {
         if (!Colocation.of(top).holdsFor(lookup, context.store())) {
           return isHashCheaper(lookup)
@@ -277,6 +283,10 @@ final class PushDown {
       return canEvaluate(node);
     }
 
+    /**
+     * Whether scanning the lookup's table once into a hash table costs less than one lookup for
+     * each row of the chain.
+     */
     private boolean isHashCheaper(KeyLookup lookup) {
       TableScan scan = lookup.scan();
       double rows = estimates.rows(scan);
@@ -291,8 +301,9 @@ final class PushDown {
     }
 
     /**
-     * Whether the chain's rows are few enough for a key filter, even if they are twice as many as
-     * estimated.
+     * Whether the chain's rows are few enough for a <b>key filter</b>, even if they are twice as
+     * many as estimated. The join then stays at the gateway, and sends the chain's keys to the
+     * other side's scan, which returns only their partners.
      */
     private boolean sendsKeys(Probe probe) {
       return estimates.rows(top) <= new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * with other values can share its plan. For example, {@code WHERE id = 7} is planned as {@code
  * WHERE id = $1}.
  *
- * <p>The planner still looks at the present values. It notes here how the plan depends on them: it
- * <b>pins</b> a parameter that must keep its value, or <b>assumes</b> a test that other values must
- * pass.
+ * <p>The planner still looks at the present values. It notes here how the plan depends on them. It
+ * <b>pins</b> a parameter that must keep its value; the statement is then planned again with that
+ * literal in place. Or it <b>assumes</b> a test that other values must pass to use the plan.
  */
 public final class Template {
   private final List<String> values;

@@ -35,6 +35,11 @@ public final class KeptSchema {
     goesByName = !DefinitionCodec.hasNamedIds(dropped.attributes().definition());
   }
 
+  /**
+   * Returns the schema for a dropped table.
+   *
+   * @param kept the dropped tables that the cluster keeps
+   */
   public static Schema around(TableSpec dropped, List<TableSpec> kept, Schema live) {
     ListMultimap<HlcTimestamp, TableSpec> drops = Multimaps.index(kept, KeptSchema::timeOf);
     KeptSchema all = new KeptSchema(dropped);
@@ -67,6 +72,8 @@ public final class KeptSchema {
       // name.
       boolean isMisleading =
           goesByName && isNamesake && table.attributes().links().kind() == Links.Kind.SEQUENCE;
+      // An object is known by the id in its definition, or without one by its table's first id,
+      // which loads don't change.
       if (!isIndex(table) && !isMisleading && ids.add(id == 0 ? table.firstId() : id)) {
         chosen.add(table);
         added.add(table.name());

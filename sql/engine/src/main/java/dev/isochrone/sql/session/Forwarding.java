@@ -64,6 +64,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
    */
   Output run(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
+    // A statement that only gets rows by their keys, once, needs just one round trip anyway.
     if (prepared.isOneRead() || !isAllowed() || prepared.parsed().statement() instanceof Control) {
       return here.get();
     }
@@ -79,7 +80,9 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
 
   /**
    * Offers a short query to the node that leads this region's partitions. Runs the query here if it
-   * does not qualify, or if that node does not answer it.
+   * does not qualify, or if that node does not answer it. A query qualifies only if it reads
+   * strongly, and if its plan's {@code travel}, which all sessions share, finds the attempt
+   * worthwhile.
    */
   private Output runInRegion(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
@@ -138,9 +141,10 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
   }
 
   /**
-   * Whether the transaction and the session allow forwarding. A session with session-level locks
-   * stays here, because its commit must check that it still has them. So does a session with
-   * temporary objects, which exist only at this node.
+   * Whether the transaction and the session allow forwarding. The settings must allow work at other
+   * nodes, and requests to other regions. A session with session-level locks stays here, because
+   * its commit must check that it still has them. So does a session with temporary objects, which
+   * exist only at this node.
    */
   private boolean isAllowed() {
     return transactions.isAlone()

@@ -35,7 +35,10 @@ final class SessionDatabase {
     return database;
   }
 
-  /** Throws if the name is unknown and the settings, including the stored ones, forbid that. */
+  /**
+   * Throws if no database has the name with which the session connected, and the settings forbid
+   * the fallback to the default database. The settings must include the stored ones.
+   */
   void checkName(Settings settings) {
     if (isUnknown() && settings.get(Setting.UNKNOWN_DATABASE).equals("error")) {
       throw Database.undefined(name);

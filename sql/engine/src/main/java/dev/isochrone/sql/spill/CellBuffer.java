@@ -7,9 +7,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The memtable of {@link PrivateRows}. New cells are appended to a packed, unsorted buffer, and
- * move into a sorted tree only when a search needs them. So a bulk write that is never read builds
- * no tree.
+ * The memtable of {@link PrivateRows}, the uncommitted rows that only one session sees. A
+ * <b>cell</b> is one put or deletion, with a sequence number that orders the writes.
+ *
+ * <p>New cells are appended to a packed, unsorted buffer, and move into a sorted tree only when a
+ * search needs them. So a bulk write that is never read builds no tree.
  */
 final class CellBuffer {
   private final NavigableSet<Cell> tree = new TreeSet<>();
@@ -35,7 +37,9 @@ final class CellBuffer {
     return tree;
   }
 
-  /** All cells, for one pass. */
+  /**
+   * All cells in order, for reading them once. If no search has built the tree, this builds none.
+   */
   List<Cell> ascending() {
     return tree.isEmpty() ? sortUnread() : List.copyOf(tree());
   }

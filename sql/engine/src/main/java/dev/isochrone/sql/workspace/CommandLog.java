@@ -11,6 +11,7 @@ import java.util.List;
  */
 public final class CommandLog {
   private final Store store;
+  /** The texts of the statements whose outcome is not recorded yet, in their order. */
   private final List<String> open = new ArrayList<>();
   private long bytes;
 
@@ -29,11 +30,15 @@ public final class CommandLog {
     return bytes;
   }
 
+  /** Names the present moment, for a savepoint. A transaction begins at 0. */
   int mark() {
     return open.size();
   }
 
-  /** Records the end of all statements after a mark. */
+  /**
+   * Records the outcome of all statements after a mark, and forgets them. A rollback to a savepoint
+   * passes that savepoint's mark, and the end of the transaction passes 0.
+   */
   public void endSince(int mark, CommandState state) {
     while (open.size() > mark) {
       String detail = open.remove(mark);

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  *   its key is dropped or not valid                  when its key is validated
  * </pre>
  *
- * <p>Here "key" means the foreign key. A statement within another write leaves its moves in {@link
- * PendingChecks} until that write ends.
+ * <p>Here "key" means the foreign key. A statement within another write, as in a trigger, leaves
+ * its moves in {@link PendingChecks} until that write ends. A move changes a row's stored key, so
+ * the outer statement would miss the row.
  */
 final class ChildMoves {
   private final Context context;
@@ -63,6 +64,7 @@ final class ChildMoves {
    */
   void add(Reference reference, String formerHome, @Nullable Object[] parent) {
     @Nullable Object[] former = parent.clone();
+    // The element after a row's columns is its stored key, which begins with the home.
     former[former.length - 1] = HomeKeys.withHome(RowCodec.keyOf(parent), formerHome);
     add(reference, new RowEdit(former, parent));
   }
@@ -98,6 +100,8 @@ final class ChildMoves {
             var _ = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
           });
         } else if (context.workspace().nesting().canMoveRows()) {
+          // With very many children, closing their table is cheaper than locking each. A move
+          // writes two keys of a child, the old and the new one.
           new ChildSearch(context, reference).closeIfLarge(moves, /* writesPerKey= */ 2);
           moves.forEachBatch(batch -> follow(reference, batch));
         } else {

@@ -28,6 +28,7 @@ final class EditSpool implements AutoCloseable {
 
   private final Context context;
   private final long batchBytesMax;
+  /** The edits until they spill; empty afterwards. */
   private final List<RowEdit> first = new ArrayList<>();
   private long bytes;
   private @Nullable Spilled spilled;
@@ -38,7 +39,8 @@ final class EditSpool implements AutoCloseable {
   }
 
   void add(RowEdit edit) {
-    // Nothing releases the memory of a bounded transaction, but its limits keep it small.
+    // A bounded transaction never spills: nothing would release its memory, and the limits of the
+    // store keep it small.
     if (spilled == null && bytes > batchBytesMax && !context.transaction().isBounded()) {
       spilled = open(context.memory());
       first.forEach(spilled::add);

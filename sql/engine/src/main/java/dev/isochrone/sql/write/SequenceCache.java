@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values of one sequence that a node has and no session has used. Thread-safe.
  *
- * <p>In a home of a regional sequence, the values pass through the region's {@link ValuePool}, so
- * that they ascend across its nodes. A <b>draw</b> is one request to that pool. For the order to
- * hold, a statement's first value needs a draw that began after the statement did. Statements that
- * wait together share one draw.
+ * <p>A regional sequence has a counter in each of its homes. In such a home, the values pass
+ * through the region's {@link ValuePool}, which all its nodes share, so that they ascend across
+ * these nodes. A <b>draw</b> is one request to that pool. For the order to hold, a statement's
+ * first value needs a draw that began after the statement did. Statements that wait together share
+ * one draw.
  *
  * <p>For other sequences and regions, the node reserves blocks of values, and uses them alone.
  */
@@ -35,8 +36,10 @@ final class SequenceCache {
   /** Guards the following fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  /** The definition under which {@code values} were taken. They are dropped when it changes. */
   private @Nullable SequenceDefinition definition;
   private ImmutableLongArray values = ImmutableLongArray.of();
+  /** The number, as {@code draws} counts, of the last draw that has been answered. */
   private long lastAnsweredDraw;
 
   /** How many values a statement draws at first: as many as the last one has used. */

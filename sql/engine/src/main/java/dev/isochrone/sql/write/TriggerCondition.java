@@ -41,7 +41,10 @@ public record TriggerCondition(Table table, RowExpression expression) {
     return new ScalarText(context, isPretty, /* isQualified= */ true).of(expression.scalar());
   }
 
-  /** Whether it reads this version of the row, which is {@code "old"} or {@code "new"}. */
+  /**
+   * Whether it reads the trigger's {@code OLD} or {@code NEW} row. The argument is {@code "old"} or
+   * {@code "new"}.
+   */
   public boolean reads(String version) {
     return Scalars.slots(expression.scalar()).stream()
         .anyMatch(slot -> slot.relation().equals(version));

@@ -69,6 +69,7 @@ public sealed interface Alteration {
 
   record SetSchema(String schema) implements Alteration {}
 
+  /** {@code ALTER TYPE ... RENAME VALUE} of an enum. */
   record RenameLabel(String label, String newLabel) implements Alteration {}
 
   record RenameColumn(String column, String newName) implements Alteration {}

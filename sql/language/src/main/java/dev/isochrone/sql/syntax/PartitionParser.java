@@ -42,6 +42,9 @@ final class PartitionParser {
   /**
    * Reads what follows {@code PARTITION OF}. The new table gets its columns as if by {@code LIKE
    * parent}.
+   *
+   * @param implied the options that stand for earlier words of the statement, such as {@code
+   * UNLOGGED}
    */
   static Definition createOf(
       Tokens in, QualifiedName name, boolean ifNotExists, List<Option> implied) {

@@ -49,7 +49,10 @@ public record NodeContext(
     this(data, self, ListenAddresses.advertisedBy(self), directory, controllers);
   }
 
-  /** Unwraps the region's keys. Blocks. */
+  /**
+   * Decrypts the region's data keys for encryption at rest. With controllers, the keys come from
+   * the directory and follow its changes; otherwise they never change. Blocks.
+   */
   NodeKeys openKeys(EncryptionConfig config) throws IOException {
     return controllers.hasControllers()
         ? NodeKeys.follow(
@@ -88,10 +91,13 @@ public record NodeContext(
     DataDirectory data = DataDirectory.open(config.dataDir(), config.node(), config.region());
     checkTables(directory, /* isNewCluster= */ data.cluster().isEmpty());
     if (data.isOfOlderRelease()) {
+      // The data directory has logs, but no note that the cluster has accepted it for this node.
+      // With the note, the node joins its Raft groups without asking.
       data.accept(directory.cluster().id());
     }
     if (data.cluster().isEmpty() || config.engine().converts()) {
-      // A node that is new, or is configured to convert its stores, keeps its rows in runs.
+      // A node that is new, or is configured to convert its stores, keeps its rows in runs. That
+      // raises only the format level of its own data directory, not the cluster's.
       data.raiseFormatLevel(FormatFeature.RUNS.level()); // Runs concern no other node.
     }
     data.bind(directory.cluster().id());

@@ -49,6 +49,11 @@ import java.util.TreeSet;
  * Reads one replica's part of a feed's page from its history. An instance serves one query. Blocks
  * on the disk.
  *
+ * <p>The consumer's <b>token</b> has a position for each region, up to which the consumer has read
+ * that region's changes. The part has the next changes, and a <b>reach</b> for each region, which
+ * says how far it has searched that region, and so how far the token may advance. A feed is ordered
+ * either by region, or by transaction across all regions.
+ *
  * <p>The changes of each region are searched separately. A change is <b>due</b> once no earlier
  * change of its region can still arrive. That depends on the region's role:
  *
@@ -121,6 +126,10 @@ final class ReplicaFeed {
     return part;
   }
 
+  /**
+   * Reads the part for a <b>replacement</b>: a truncation or rewrite has replaced the table by a
+   * successor, and the feed returns the difference between the two as changes.
+   */
   private FeedPart compare(Replacement replacement) throws RefusedException {
     requireBothTables(replacement);
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
@@ -160,6 +169,8 @@ final class ReplicaFeed {
         searchRemoved(departure).ifPresent(reach -> reaches.put(departure.origin(), reach));
       }
     }
+    // No region goes beyond what the removed regions have returned. A patch in an open table is
+    // read in two passes over the same period, so no region goes beyond the present pass either.
     FeedPosition end =
         reaches.values().stream()
             .map(Reach::bound)
@@ -354,6 +365,7 @@ final class ReplicaFeed {
     } else {
       last = bound.min(OriginFrontier.greatest(metadata, entry.origin()));
     }
+    // Changes after lastShown belong to a patch that is not published yet.
     last = last.min(rows.patches().lastShown());
     FeedPosition after = position(region);
     if (!FeedPosition.endOf(last).isAfter(after)) {
@@ -374,6 +386,7 @@ final class ReplicaFeed {
   /**
    * Adds the changes that a {@link ChangeSearch} finds.
    *
+   * @param skipsUpTo up to this time the search may end early, even if it has seen no change
    * @param needsHistory whether to refuse if the table's history begins later than {@code after}
    */
   private ChangeSearch.Found find(

@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A node's place in the tree of its region, over which idle notices travel. The nodes that are not
- * suspected fill the tree level by level, in the order of their names. A child always has a later
- * name than its parent, so there is no cycle even if nodes have different suspicions.
+ * A node's place in the tree of its region, over which idle notices travel. In such a notice, a
+ * leader tells other nodes that its partitions have had no writes, so that their reads can state a
+ * lower staleness.
+ *
+ * <p>The nodes that are not suspected to have failed fill the tree level by level, in the order of
+ * their names. A child always has a later name than its parent, so there is no cycle even if nodes
+ * have different suspicions.
  *
  * @param height the number of levels below the node
  * @param otherRoots the roots of the other regions' trees

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A row's table, place and partition in this region.
+ * A row's table, its place (home, slot and stored key), and the partition that owns its slot.
  *
  * @param directory the one in which the row was located
  */
@@ -87,7 +87,10 @@ public record LocatedRow(
         : Optional.of(HomeRefusals.SESSION_BEFORE_MOVE);
   }
 
-  /** Refuses a caller that knows of a move that this node does not. */
+  /**
+   * Refuses a caller that knows of a move that this node does not. Epochs below {@code
+   * HomeVersions.FIRST} come from no move, so they prove nothing.
+   */
   public Optional<Refusal> checkNotBehind(RequestHeader header) {
     return header
         .routedBy()

@@ -62,8 +62,12 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * Records that partitions got no writes. Ignores notices of unknown regions, of senders whose
-   * clock is too far ahead, and of departing regions, because other regions take over their rows.
+   * Records an <b>idle notice</b>: a leader's statement that some partitions have had no writes
+   * between their last change and a later time. A replica that has that last change may count its
+   * staleness from the later time.
+   *
+   * <p>Ignores notices of unknown regions, of senders whose clock is too far ahead, and of regions
+   * that are leaving the cluster, because other regions take over their rows.
    */
   public void onIdleNotice(IdleNotice notice) {
     Directory current = directory.get();
@@ -119,11 +123,13 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * The maximum staleness of a replica for a row. The writers and their frontiers must come from
-   * the same state of the replica. A later frontier may have passed a freeze, and then says nothing
-   * about rows that this freeze has moved to another region.
+   * The maximum staleness of a replica for a row; empty if nothing has arrived from one of the
+   * row's writers yet. The writers and their frontiers must come from the same state of the
+   * replica. A later frontier may have passed a freeze, and then says nothing about rows that this
+   * freeze has moved to another region.
    *
-   * @param confirmed the replica is the confirmed leader, and may serve the row if this is its home
+   * @param confirmed the replica is the leader, has confirmed that it still leads, and may serve
+   * the row if this is its home
    */
   public Optional<Duration> staleness(LocatedRow row, PartitionReplica replica, boolean confirmed) {
     if (confirmed && row.isHomed() && row.home().region().equals(localRegion)) {
@@ -216,7 +222,10 @@ public final class ReplicaStaleness {
         : header.sessionToken().get().checkCluster(directory.get().cluster().id());
   }
 
-  /** Whether a follower is known to have everything that a session has seen of a row. */
+  /**
+   * Whether a follower is known to have everything that a session has seen of a row. The session's
+   * token says, for each region, up to which time the session has seen that region's writes.
+   */
   public boolean isCaughtUp(LocatedRow row, PartitionReplica replica, SessionToken token) {
     return isCaughtUp(
         row.directory(),

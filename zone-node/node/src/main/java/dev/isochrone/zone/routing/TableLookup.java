@@ -26,6 +26,8 @@ public final class TableLookup {
    * table of that name, and says whether the caller's or this node's directory is the older one.
    *
    * @param self the region of this node, which serves no table after its removal
+   * @param routedBy what the caller's directory says about the table, such as its id and schema
+   * version; 0 stands for unknown
    */
   public static Outcome<TableSpec> find(
       Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
@@ -83,6 +85,7 @@ public final class TableLookup {
     if (table.isEmpty()) {
       return Outcome.refused(Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name));
     } else if (table.get().isHidden() && table.get().role().orElseThrow() != LoadState.Role.LOAD) {
+      // The hidden table of a load takes requests, but the hidden tables of a staged commit don't.
       return Outcome.refused(
           Refusal.of(
               RefusalCode.NOT_SUPPORTED, name + " has the uncommitted rows of a transaction"));

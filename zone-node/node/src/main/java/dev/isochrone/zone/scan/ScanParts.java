@@ -15,8 +15,10 @@ import java.util.Optional;
 
 /**
  * A scan in the order of the primary key, divided into one part for each partition of this region.
+ * Rows are spread over the partitions by hash, so one node reads the pages of all parts, and merges
+ * them in order.
  *
- * @param whole the undivided request, with its level, and with its moment if it reads the past
+ * @param whole the undivided request, with its read level, and with its moment if it reads the past
  */
 public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> parts) {
   public static final Refusal NEEDS_UPGRADE =
@@ -66,6 +68,7 @@ public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> p
         .withRest(new ScanRequest.Limits(rowsMax, 0), after.map(this::token).or(whole::resume));
   }
 
+  /** The token with which the scan resumes after this encoded key. */
   public ResumeToken token(Bytes after) {
     return new ResumeToken(
         tableId, whole.range(), new ResumeToken.AfterKey(direction(), after), whole.moment());

@@ -49,6 +49,10 @@ public final class ReplicatedWrites {
 
   private final IntSupplier formatLevel;
   private final LockQueue locks;
+  /**
+   * The memory of unanswered writes with the concern {@code home}, which wait only for the local
+   * log.
+   */
   private final Allowance queued;
 
   /**
@@ -104,6 +108,10 @@ public final class ReplicatedWrites {
                 .thenCompose(ifDone(version -> await(replica, row, concern, version, answerBy))));
   }
 
+  /**
+   * Writes to the local log. In a transactional table, the write first waits behind the
+   * transactions that have locked its rows.
+   */
   private CompletableFuture<Outcome<Version>> inTurn(
       PartitionReplica replica, LocatedRow row, RowCommand.Write write, TimeLimit deadline) {
     return row.table().attributes().isTransactional()
@@ -145,10 +153,14 @@ public final class ReplicatedWrites {
 
   /**
    * Whether a peer counts for a concern. Only the concern {@code all} leaves peers out: those that
-   * are failed over, and don't {@linkplain HomeVersions#counts count} again yet. For rows, it does
-   * so only with {@code RETURNING_REGIONS}. For the entries of an index, it does so at every format
-   * level: publishing the index raises the home version, and those regions must reach that version
-   * first. Entries also leave out the regions that DDL skips.
+   * are failed over, and don't {@linkplain HomeVersions#counts count} again yet. A region that
+   * returns counts again shortly before its failover ends.
+   *
+   * <p>For rows, peers are left out only with the format feature {@code RETURNING_REGIONS}. For the
+   * entries of an index, they are left out at every format level: publishing the index raises the
+   * home version, and those regions must reach that version first. Entries also leave out the
+   * regions that DDL does not wait for, because this region has barred them from inheriting its
+   * rows.
    */
   private boolean isAwaited(
       Region peer, PartitionReplica replica, LocatedRow row, WriteConcern concern) {
@@ -167,8 +179,10 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * A failover cuts all transactional tables at one moment. So a write also waits for standbys that
-   * have no copy of its row.
+   * Waits for this region's standbys, if the concern promises that the write survives a failover. A
+   * failover undoes the writes of all transactional tables after one moment, the cut, and any heir
+   * that is behind makes the cut earlier. So a write also waits for standbys that have no copy of
+   * its row.
    */
   private CompletableFuture<Outcome<Version>> awaitStandbys(
       PartitionReplica replica,
@@ -261,9 +275,10 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * Waits for everything that the outbox contains now. That includes the write, also if it was
-   * repeated and its first attempt was applied earlier. In a transactional table, the peers must
-   * also have resolved the write, or a failover could revert it.
+   * Waits until enough peers have everything that the outbox contains now. That includes the write,
+   * also if it was repeated and its first attempt was applied earlier. In a transactional table,
+   * the peers must also have received a resolved timestamp that covers the write, or a failover
+   * could revert it.
    */
   private CompletableFuture<Outcome<Version>> awaitPeers(
       PartitionReplica replica,

@@ -5,7 +5,14 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
 
-/** The answers to requests that meet a move of homes. */
+/**
+ * The answers to requests that meet a move of homes.
+ *
+ * <p>When rows move, the former home logs a freeze, and the new home serves the rows only once that
+ * freeze has arrived, and with it all earlier writes. A node can learn of a move from its
+ * directory, from its log, or from the links of other regions, in any order. Most of these refusals
+ * ask the caller to retry until those sources agree.
+ */
 public final class HomeRefusals {
   /** A directory reaches all nodes within moments. */
   private static final Duration DIRECTORY_DELAY = Duration.ofMillis(20);
@@ -38,20 +45,29 @@ public final class HomeRefusals {
           "the row's home moves, and its partition has not logged that yet",
           DIRECTORY_DELAY);
 
-  /** For requests to inherited rows of transactional tables while their cut is open. */
+  /**
+   * For requests to inherited rows of transactional tables while the heirs have not finished
+   * undoing the failed region's writes after the cut.
+   */
   public static final Refusal REVERTING =
       Refusal.later(
           RefusalCode.HOME_MOVING,
           "the row's region was failed over, and its heirs still revert its last transactions; see 'isochrone status'",
           Duration.ofMillis(100));
 
-  /** For a repeated write of which the former home's log knows nothing. */
+  /**
+   * For a write that is repeated at the row's former home, whose log has no result of an earlier
+   * attempt.
+   */
   public static final Refusal NEVER_WRITTEN =
       Refusal.of(
           RefusalCode.HOME_MOVED,
           "the row has another home now, and no attempt of this write took effect here; refresh the directory");
 
-  /** For a write in a session that the row's former home may know. */
+  /**
+   * For a write at the row's new home in a client session that is older than the move. The former
+   * home may have applied an earlier attempt, and only it would recognize the repetition.
+   */
   public static final Refusal SESSION_BEFORE_MOVE =
       Refusal.of(
           RefusalCode.SESSION_EXPIRED,

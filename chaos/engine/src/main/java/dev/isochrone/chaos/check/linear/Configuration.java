@@ -3,12 +3,15 @@ package dev.isochrone.chaos.check.linear;
 import java.util.Arrays;
 
 /**
- * A state of the search: which calls are placed in the sequential order so far, and the model state
- * they lead to.
+ * A state of the search for a sequential order that explains the concurrent calls of one key, as
+ * linearizability requires. It says which calls are <b>placed</b> in that order so far, and which
+ * state of the model they lead to. The search keeps these objects in a set, so that it explores no
+ * state twice.
  *
  * <p>The placed calls are not stored, because the first remaining response and the unplaced calls
- * that were invoked before it identify them. Every other call that was invoked before that response
- * is placed, and no call that was invoked later is.
+ * that were invoked before it identify them. The first remaining response is the earliest response
+ * of an unplaced call. Every other call that was invoked before that response is placed, and no
+ * call that was invoked later is.
  */
 final class Configuration<S> {
   private final int firstResponse;

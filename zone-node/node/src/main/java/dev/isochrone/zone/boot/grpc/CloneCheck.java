@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * vote twice as one member. The process that answers at the node's address in the directory is the
  * node, and the other one must end.
  *
- * <p>The check reads the clock at that address, because the answer also has the location of the
- * data directory, which differs in a copy. Thread-safe; never blocks.
+ * <p>The check uses the call that reads a node's clock, at that address, because its answer also
+ * has the location of the data directory, which differs in a copy. Thread-safe; never blocks.
  */
 public record CloneCheck(DataDirectory data, Channels channels) {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(3);

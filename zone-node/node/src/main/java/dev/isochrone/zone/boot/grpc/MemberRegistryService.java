@@ -26,6 +26,7 @@ public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImpl
   private final RegionEntry region;
   private final NodeId self;
   private final MemberDisks disks;
+  /** A fingerprint of the region's keys for encryption at rest, which all its nodes must share. */
   private final String keyFingerprint;
 
   public MemberRegistryService(
@@ -77,6 +78,7 @@ public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImpl
                   "the nodes %s and %s don't have the same key. Give all nodes of the region copies of one file in 'security.encryption.region-keys': that of the nodes that have started with one, if any"
                       .formatted(self, node.get()))));
     } else if (request.getAcceptedDisk()) {
+      // The node's data directory was accepted before, so only the keys had to be compared.
       return CompletableFuture.completedFuture(Outcome.done(cluster));
     }
     return disks

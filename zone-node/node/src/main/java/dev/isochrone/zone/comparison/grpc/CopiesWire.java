@@ -39,7 +39,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Converts the messages of {@code isochrone.internal.v1.Copies}. */
+/**
+ * Converts the messages of {@code isochrone.internal.v1.Copies}, with which one region asks another
+ * one about its copies of rows. A comparison of copies asks for digests of key ranges, for lists of
+ * rows, and for a partition's progress. A {@code RestoreRequest} asks for the rows themselves, to
+ * refill a partition whose disks went back in time, or to let an heir find late writes. A {@code
+ * CopySubject} names the home partition in question, and is unrelated to encryption subjects.
+ */
 final class CopiesWire {
   private CopiesWire() {}
 
@@ -100,6 +106,7 @@ final class CopiesWire {
     return construct(() -> {
       List<Change> changes = new ArrayList<>();
       for (RestoreAnswer.Copy copy : answer.getCopyList()) {
+        // A change needs a position in an outbox, but that of a copy means nothing, so it is 1.
         changes.add(
             new Change(
                 1,

@@ -41,12 +41,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Conflicts}: reads and settles conflict records. Reads may block on the disk,
- * so they run on the threads of scans.
+ * {@code isochrone.v1.Conflicts}: reads and settles conflict records. A record holds a version that
+ * has lost. To <b>settle</b> the record is to drop that version, or to <b>replay</b> it, that is,
+ * to write it again. Reads may block on the disk, so they run on the threads of scans.
+ *
+ * <p>The methods named {@code ...Shown} do the work of a call, and then present its documents as
+ * stored or by SQL column, as the request asks.
  */
 public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase implements NodeFeature {
   private final ConflictView view;
   private final ConflictSettler settler;
+  /** Replays a version as a transaction, for tables whose constraints and indexes must hold. */
   private final DefinedReplays replays;
   private final ScanManager readExecutor;
   private final Supplier<String> requestIds;

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Calls {@link HistoryCopiesService} on other nodes. Thread-safe; blocks. */
+/**
+ * Calls {@link HistoryCopiesService} on other nodes, for a replica that has got rows without their
+ * old versions, and must copy that history from another replica. Thread-safe; blocks.
+ */
 public record HistoryCalls(ClusterId cluster, NodeId self, Channels channels) {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);

@@ -22,8 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * {@code isochrone.internal.v1.HistoryCopies}: gives a replica's history to a replica that has
- * installed its state. One thread reads the pages of all callers.
+ * {@code isochrone.internal.v1.HistoryCopies}: gives a replica's history to another replica that
+ * lacks it. That happens when a replica has got rows without their old versions, for example by
+ * installing another replica's whole store. The caller asks several nodes for their status, chooses
+ * one, and reads its history page by page. One thread reads the pages of all callers.
  */
 public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesImplBase {
   private final GroupMembers members;

@@ -52,13 +52,20 @@ import java.util.function.ToIntFunction;
  * becomes a condition: on the write of the same row if there is one, or else on a <b>check</b>,
  * which is a mutation that writes nothing. {@link Commit} runs the plan.
  *
+ * <p>In a commit with two phases, each participant first <b>prepares</b>: it validates and locks
+ * its rows. The <b>primary</b> is the participant that commits first, and so keeps the outcome. A
+ * commit over regions usually also has a <b>deputy</b>, a participant in another region that keeps
+ * the outcome in case the primary's region fails. Such a commit also leaves its writes with the
+ * standbys of their homes, as <b>intents</b>, so that an heir can complete them after a failover.
+ *
  * @param shares the work of each participant
- * @param deciders the participants that keep the commit's outcome. The primary is in the
- * coordinator's region if any participant is
+ * @param deciders the primary and the deputy. The primary is in the coordinator's region if any
+ * participant is
  * @param standbys the writes that each partition of a standby keeps as intents; none without a
  * deputy
  * @param parents the parent rows of foreign keys that the transaction removes, each with the time
- * of its search for children; see {@link RemovedParents}
+ * of its search for children. No other commit may have checked the parent since, as that of a new
+ * child does; see {@link RemovedParents}
  * @param mustSurvive whether the commit must wait until it would survive the loss of its region;
  * see {@link Survival}
  */
@@ -98,8 +105,12 @@ record CommitPlan(
   }
 
   /**
-   * Plans the commit of these reads and writes. It reads all payloads, so it must run in {@link
-   * PayloadFile#reading}.
+   * Plans the commit of these reads and writes. Rows that were read but not written get checks, and
+   * so do the <b>needed</b> rows, which must only still exist, such as the parents of new children.
+   * It reads all payloads, so it must run in {@link PayloadFile#reading}.
+   *
+   * @param waivesStandbys whether the caller accepts that a failover may tear a commit over
+   * regions. Such a commit has no deputy and no intents, and is faster
    */
   static CommitPlan of(
       Routes routes,
@@ -282,7 +293,10 @@ record CommitPlan(
     return Objects.requireNonNull(shares.get(partition));
   }
 
-  /** Whether one WRITE can validate and write everything. */
+  /**
+   * Whether one ordinary write command in the only participant's log can validate and write
+   * everything.
+   */
   boolean isOnePhase() {
     Share only = share(primary());
     return shares.size() == 1
@@ -292,7 +306,10 @@ record CommitPlan(
         && only.bytesMax() < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
   }
 
-  /** Whether one JOINT WRITE can validate and write everything. */
+  /**
+   * Whether one {@link JointWrite} can validate and write everything. That is a single log entry
+   * for several partitions, so all participants must share one Raft log.
+   */
   boolean isJoint(Routes routes) {
     return shares.size() > 1
         && parents.isEmpty()
@@ -324,7 +341,12 @@ record CommitPlan(
     return shares.keySet().stream().filter(each -> each.origin().equals(region)).toList();
   }
 
-  /** The command that commits at the primary, once it has prepared so many parts. */
+  /**
+   * The command that commits at the primary.
+   *
+   * @param parts the number of prepares that the primary has got
+   * @param prepared the latest time of all prepares
+   */
   TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
     return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents());
   }
@@ -354,6 +376,8 @@ record CommitPlan(
   /**
    * The prepares of a participant, divided into parts that fit a log entry; at least one.
    *
+   * @param owner the transaction that holds the locks. It differs from {@code id} if the commit may
+   * be repeated
    * @param awaited the time up to which the participant's standbys must first have its region's
    * versions
    */

@@ -57,6 +57,10 @@ public final class DirectSnapshot {
 
   private final Coordinator node;
   private final Caller caller;
+  /**
+   * Whether the leader may rely on its lease when it names the time, instead of confirming that it
+   * still leads.
+   */
   private final boolean trustsLeases;
   private final int homeVersion;
 
@@ -66,6 +70,7 @@ public final class DirectSnapshot {
   /** The leader's answer to the request for a time; null until there is one. */
   private Reply.@Nullable Rows ofLeader;
   private Transaction.@Nullable View view;
+  /** The time as of which all reads show the rows; MIN until the leader has answered. */
   private HlcTimestamp at = HlcTimestamp.MIN;
 
   /** All rows were as they were read from this time until {@link #at}. */
@@ -229,6 +234,11 @@ public final class DirectSnapshot {
     }
   }
 
+  /**
+   * Remembers a read, so that a later view can take it over, and counts its size.
+   *
+   * @param tell adds the read to the {@code Reads} of that view
+   */
   private void note(LocatedRow row, Reply.Rows read, int keys, Consumer<Reads> tell) {
     history.add(tell);
     since = since.max(read.since()).max(row.table().load().loadedAt());

@@ -23,8 +23,13 @@ import java.util.Optional;
 
 /**
  * Divides the scanned ranges that a split has spread over several partitions, so that each part has
- * one leader to validate it. It reads the parts again. If no row has changed, their digests add up
- * to the digest of the whole range; otherwise the transaction has a conflict.
+ * one leader to validate it.
+ *
+ * <p>A commit validates each range that its transaction has scanned: the partition's leader
+ * compares the rows with a <b>digest</b>, the sum of the hashes of the keys and versions that the
+ * scan found. After a split, the digests of the parts are unknown, so this class reads the parts
+ * again. If no row has changed, their digests add up to the digest of the whole range; otherwise
+ * the transaction has a conflict.
  */
 record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
   /** Replaces each such range in this list by its parts. */
@@ -69,8 +74,11 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
   }
 
   /**
-   * Adds the first page of a range to the parts, and returns the rest of the range. A range by
-   * tuple is first divided by slots.
+   * Adds the first page of a range to the parts, and returns the rest of the range.
+   *
+   * <p>Most ranges are ordered by slot, as rows are stored. A range <b>by tuple</b> is ordered by
+   * primary key, and has rows of all its slots. If such a range spans several partitions, this
+   * method reads nothing, and returns two ranges: the slots of the first partition, and the others.
    */
   private Step<List<ScannedRange>> readPage(ScannedRange range, List<ScannedRange> parts)
       throws RefusedException {

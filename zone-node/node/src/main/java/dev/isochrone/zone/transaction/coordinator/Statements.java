@@ -53,11 +53,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The translation between a transaction's statements and the store, for one view: it turns table
- * names, keys and documents into stored keys and records, and back. It also checks that this node
- * may use the table and see its rows. Where the transaction has written a row, reads return that
- * write instead of the stored version. Not thread-safe.
+ * The translation between a transaction's statements and the store: it turns table names, keys and
+ * documents into stored keys and records, and back. It also checks that this node may use the table
+ * and see its rows. Where the transaction has written a row, reads return that write instead of the
+ * stored version. Not thread-safe.
  *
+ * <p>An instance serves one <b>view</b> of the transaction: the stored rows at one snapshot ({@code
+ * reads}), overlaid by the transaction's own writes up to a mark. The writes are numbered, so a
+ * view with an earlier mark does not see what the transaction has written since.
+ *
+ * @param sealer encrypts and decrypts the documents of subjects
  * @param caller the region that fills empty region columns
  * @param mark reads see only the transaction's writes with lower numbers
  */
@@ -103,7 +108,8 @@ record Statements(
   }
 
   /**
-   * Refuses a table that this transaction can't use, and keeps the snapshot after its last load.
+   * Refuses a table that this transaction can't use. It also lets the next read move the snapshot
+   * up to the table's last load, so that the read finds the loaded rows.
    */
   private TableSpec usable(Directory directory, TableSpec table) throws RefusedException {
     TableName name = table.name();
@@ -127,7 +133,10 @@ record Statements(
     return table;
   }
 
-  /** Finds the table of a row, completes its key, and places it. */
+  /**
+   * Finds the table of a row, fills an empty region column of its key, and <b>places</b> it:
+   * computes its home, slot and stored key.
+   */
   PlacedKey place(Transaction.RowName name) throws RefusedException {
     Directory directory = gateway.directory();
     TableSpec table = table(directory, name.table());
@@ -172,8 +181,9 @@ record Statements(
   }
 
   /**
-   * Finds the table of a scan by gRPC. With residency by home, it refuses a range that may span
-   * several domains, because the caller would mistake the rows of one domain for all rows.
+   * Finds the table of a scan by gRPC. With residency by home, each row stays in the domain of its
+   * home, and a transaction sees only one domain. So this refuses a range that may span several
+   * domains, because the caller would mistake the rows of one domain for all rows.
    */
   TableSpec scannedWhole(TableName name, ScanRange range) throws RefusedException {
     TableSpec table = table(name);
@@ -223,6 +233,8 @@ record Statements(
   /** The rows of a get, in the order of its keys. */
   Step<List<Transaction.Row>> rows(List<PlacedKey> keys, Map<StoredKey, StoredRow> found) {
     Step.Start<List<Transaction.Row>> decode = () -> Step.done(decode(keys, found));
+    // The transaction's own writes may have spilled to disk, so reading them may need another
+    // thread.
     return keys.stream().anyMatch(key -> writes.contains(key.stored()))
         ? writes.payloads().reading(decode)
         : Step.run(decode);
@@ -242,6 +254,10 @@ record Statements(
     return rows;
   }
 
+  /**
+   * Before the first read, raises the snapshot above the writes of all partitions that scans of
+   * these ranges will read. It has nothing to do with the prepare of a commit.
+   */
   Step<HlcTimestamp> prepare(Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline)
       throws RefusedException {
     Set<OriginPartition> partitions = new TreeSet<>();
@@ -267,9 +283,11 @@ record Statements(
     if (cursor.range().keys().isEmpty()) {
       return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }
-    // Bounds that span slots filter the rows only here, so a small page would take many calls.
+    // Bounds that span slots filter the rows only here, not at the partition, so a small page would
+    // take many calls.
     boolean isFiltered = cursor.location().partitionKey().isEmpty() && !range.equals(ScanRange.ALL);
     int readMax = isFiltered ? ROWS_PER_STATEMENT_MAX : rowsMax;
+    // The survey asks the scan's partitions for a time that covers their acknowledged writes.
     return reads
         .survey(cursor.allPartitions(), deadline)
         .then(at ->
@@ -294,6 +312,7 @@ record Statements(
           && calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
       }
+      // A page visits only a limited number of the transaction's own writes, and ends there.
       if (++ownCount > ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
         keys.removeIf(key -> key.compareTo(own) > 0);
         cutAfter = Optional.of(own);

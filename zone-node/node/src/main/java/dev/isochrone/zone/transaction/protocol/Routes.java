@@ -141,6 +141,10 @@ public record Routes(Directory directory) {
         .map(region -> new OriginPartition(origin, region.layout().owner(Slot.FIRST).id()));
   }
 
+  /**
+   * The versions by which a row was routed. Its partition refuses a write whose versions are
+   * outdated.
+   */
   public static Mutation.RoutedBy routedBy(LocatedRow row) {
     return new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
   }
@@ -194,7 +198,8 @@ public record Routes(Directory directory) {
    * Whether rows of a table may have moved since a version of the homes. Loads and DDL raise that
    * version, but move no rows, so a different version alone is not enough. Rows may have moved if a
    * region was removed, this directory is older than that version or was restored, a failover since
-   * then is open, or the table has had a relocation or a move since.
+   * then is open, or the table has had a relocation or a move since. A restore of the directory
+   * shows as a jump of the home version by {@code SKIPPED_BY_RESTORE}.
    */
   public boolean hasMoved(TableSpec table, HomesVersion since) {
     int version = since.homeVersion();
@@ -247,6 +252,9 @@ public record Routes(Directory directory) {
         .reduce(table.isRelocated() ? table.versions().rule() : 0, Math::max);
   }
 
+  /**
+   * Whether rows are changing homes because a failover is open, or a region is leaving the cluster.
+   */
   private boolean isUnsettled() {
     return !versions().failovers().isEmpty()
         || directory.departures().stream().anyMatch(Departure::isPending);
@@ -277,6 +285,10 @@ public record Routes(Directory directory) {
     return versions().current();
   }
 
+  /**
+   * The home version and the number of removed regions. One of them changes whenever any row gets
+   * another home.
+   */
   public HomesVersion homes() {
     int removals = 0;
     for (Departure each : directory.departures()) {
@@ -285,7 +297,10 @@ public record Routes(Directory directory) {
     return new HomesVersion(homeVersion(), removals);
   }
 
-  /** The partition that has this one's verdicts: itself, unless it has merged. */
+  /**
+   * The partition that has this one's verdicts, the records of which transactions have committed:
+   * itself, or the partition into which it has merged.
+   */
   public OriginPartition successor(OriginPartition partition) {
     return directory
         .origin(partition.origin())
@@ -302,11 +317,13 @@ public record Routes(Directory directory) {
 
   /**
    * Whether a partition will never answer again, because it has merged, or its region is lost or
-   * removed. A partition that has merged or left in order had no prepares.
+   * removed. A partition that has merged or left in order had no prepared transactions.
    */
   public boolean isGone(OriginPartition partition) {
     Origin origin = partition.origin();
     Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);
+    // The directory lacks the region. It was removed if it has a departure, or if the directory
+    // knows a later origin.
     if (layout.isEmpty()) { // Origins only grow, so this directory is not just too old.
       return directory.departure(origin).isPresent()
           || directory.regions().values().stream()

@@ -18,11 +18,18 @@ import java.util.function.Consumer;
 /**
  * Applies the {@link RetentionCommand}s, which remove rows and conflict records that no region
  * needs any more. Only the apply thread may use it.
+ *
+ * <p>A dropped table can be removed as a whole in two steps: {@code detach} makes its rows
+ * immutable, and {@code clear} removes them all. The table's <b>rule</b>, the partition's record of
+ * that table, notes both steps, so a repeated command does nothing.
+ *
+ * @param setRule stores the new rule of a table
  */
 public record RetentionHandler(StateView state, PartitionRows rows, Consumer<ActiveRule> setRule) {
 
   /**
-   * Removes what the leader has chosen. It skips a row that has changed since, and a live row of a
+   * Removes the tombstones, rows of dropped tables and conflict records that the leader has chosen.
+   * It skips a row that has changed since, a row that a split has given away, and a live row of a
    * table that still exists.
    */
   ApplyResult remove(RetentionCommand.Remove proposed) {
@@ -39,6 +46,11 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Removes rows that this region no longer holds, as after a relocation, and their table's
+   * history. It refuses if the partition has heard of a later home version than the one by which
+   * the rows were chosen, because that version may have brought them back.
+   */
   ApplyResult forget(RetentionCommand.Forget command) {
     if (OriginFrontier.heardVersion(state.current()) > command.homeVersion()) {
       return new ApplyResult.Refused(HomeRefusals.ROUTED_BEFORE_FREEZE);
@@ -54,6 +66,10 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Makes dropped tables immutable, so that their parts of the partition's digest, a sum of the
+   * hashes of all rows, can be computed for {@code clear}.
+   */
   ApplyResult detach(RetentionCommand.Detach command) {
     SortedMap<Integer, ActiveRule> rules = state.rules();
     for (int table : command.tables()) {
@@ -66,8 +82,13 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Removes all rows of detached tables. The command has each table's part of the partition's
+   * digest, which goes with the rows.
+   */
   ApplyResult clear(RetentionCommand.Clear command) {
-    // A split since the sums were made has taken rows away, so the digests are wrong.
+    // The count of partition ids has changed, so a split since the sums were made has taken rows
+    // away, and the digests are wrong.
     if (command.partitions() != state.split().partitions()) {
       return ApplyResult.Acknowledged.NOTED;
     }

@@ -17,15 +17,20 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Computes a detached table's part of the partition's digest, in steps. The table never changes, so
- * each step may read another snapshot. After a step has thrown, the sum is wrong and must be
- * discarded.
+ * Computes a dropped table's part of the partition's <b>digest</b>, the sum of the hashes of all
+ * rows and conflict records, which is equal on all replicas. The command that removes the table at
+ * once carries this part, so that apply need not read the rows.
+ *
+ * <p>The sum is computed in steps. The table is <b>detached</b>, which means that it never changes
+ * again, so each step may read another snapshot. After a step has thrown, the sum is wrong and must
+ * be discarded.
  */
 final class TableSum {
   /** The fixed cost of reading an entry, expressed in bytes and added to its size. */
   private static final int ENTRY_BYTES = 100;
 
   private final int tableId;
+  /** The keyspaces that are not summed yet. The first one continues at the key {@code next}. */
   private final Queue<Keyspace> left =
       new ArrayDeque<>(List.of(Keyspaces.ROWS, Keyspaces.CONFLICTS));
   private Bytes next = Bytes.EMPTY;

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes mutations.
+ * Encodes mutations for log entries. A mutation writes or erases one row, or only checks a row that
+ * a transaction has read. The bytes are, in order: the kind ({@code PUT} to {@code KEY_CHECK}), the
+ * flags, the condition, the versions by which the mutation was routed and written, the key, an
+ * optional causal context, and the document of a put.
  *
  * <p>Checks and erasures need format level 3. {@code KEY_CHECK}, {@code CHANGES_KEY} and {@code
  * PRESENT} need level 4.
@@ -27,9 +30,11 @@ public final class MutationCodec {
   private static final int ERASE = 4;
   private static final int PRESENCE_CHECK = 5;
   private static final int KEY_CHECK = 6;
+  // The bits of the flags.
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
   private static final int CHANGES_KEY = 4;
+  // The kinds of condition that the row must meet.
   private static final int NONE = 0;
   private static final int ABSENT = 1;
   private static final int IS_VERSION = 2;

@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * Encodes and reads the causes of versions that repeat the content of an earlier version, their
- * <b>source</b>. Only rows with a home have such versions. There are two kinds:
+ * <b>source</b>. Every version records its <b>cause</b>: why it was written, as a kind and an id of
+ * some bytes. Only rows with a home have repeating versions. There are two kinds:
  * <ul>
  * <li>A <b>rewrite</b> (cause {@code RE_HOME}): after a failover, the heir writes a row again, so
  * that it wins over a late write.

@@ -31,8 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, lazily, the rows that are deleted but not erased yet, so that their past can still be
- * read. It returns each row's last version, and those that conflicts have lost. These have only the
- * key and the columns of unique indexes and foreign keys.
+ * read. An erasure needs them to hide that past.
+ *
+ * <p>For each row it returns the last version before the deletion, and the versions that have lost
+ * in conflicts. These versions have only the key and the columns of unique indexes and foreign
+ * keys.
+ *
+ * @param cascade the running erasure
+ * @param trust tells whether an index still has an entry for each deleted row, so that a search can
+ * use the index instead of a scan
  */
 record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   private static final List<ScanRange> ALL = List.of(ScanRange.ALL);
@@ -42,7 +49,7 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
     return decode(table, list(table, ranges));
   }
 
-  /** The children of these parents. */
+  /** The deleted rows that referred to one of these parent rows by this foreign key. */
   Iterator<@Nullable Object[]> childrenOf(
       Reference reference, Collection<@Nullable Object[]> rows) {
     ReferenceReader values = new ReferenceReader(reference);
@@ -88,9 +95,9 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
 
   /**
    * Lists the deleted rows that the index entries in these ranges have named. It includes erased
-   * entries, because a failed erasure may have left their rows. It includes living entries, because
-   * a unique entry may have gone to another row. If the former rows of an entry are not all known,
-   * a scan of the table follows.
+   * entries, because a failed erasure may have left their rows. It includes entries that still
+   * exist, because a unique entry may have gone to another row. If the former rows of an entry are
+   * not all known, a scan of the table follows.
    */
   private Iterator<Listed> byEntries(Index index, List<ScanRange> ranges) {
     List<String> fields = index.isUnique() ? List.of(EntryCodec.ROW_FIELD) : List.of();
@@ -107,6 +114,7 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
                   .map(ScanRange::of)
                   .toList();
             });
+    // The filter is lazy, so it reads needsScan only after all entries were listed.
     Iterator<List<ScanRange>> scan =
         Iterators.filter(Iterators.singletonIterator(ALL), any -> needsScan.get());
     return Iterators.concat(
@@ -141,6 +149,8 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   }
 
   /** The stored keys of the rows that have had an entry. */
+  // A unique entry names its row in its document, so each version may name another row. Any other
+  // entry has the row's key in its own key.
   static List<Key> rowsOf(Listed entry) {
     return Lists.transform(
         EntryCodec.isUnique(entry.key()) ? entry.versions() : List.of(Document.EMPTY),

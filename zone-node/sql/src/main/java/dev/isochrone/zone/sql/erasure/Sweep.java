@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * row is erased after its children and its index entries, so a repetition finds what a failure has
  * left. The pending work is on a stack, so the step that erases a batch is pushed before the
  * searches for its children.
+ *
+ * <p>Rows are told apart by their <b>identity</b>: the stored key without the home, which stays the
+ * same when a row moves. One identity can have a stored key in each home.
  */
 final class Sweep {
   /** Large, because each batch can cost a pass over its table's indexes and children. */
@@ -59,11 +62,13 @@ final class Sweep {
     this.deleted = new DeletedRowSearch(cascade, trust);
   }
 
+  /** Erases the deleted rows that the erasure names, and their deleted descendants. */
   void run(NamedRows rows) {
     Table table = rows.table();
     var listed = deleted.in(table, rows.ranges(table.homes()));
-    // Leaders don't list a global row that another domain has erased, but it may have children
-    // here.
+    // Leaders don't list a row of a global table that the erasure in another residency domain has
+    // already erased, but that row may have children here. So if the erasure names a whole key of a
+    // global table, the sweep also starts from that key.
     var named =
         storedKeys(table, rows.prefix().stream().toList()).stream()
             .filter(key -> table.isGlobal() && key.parts().size() == table.spec().key().size())
@@ -117,6 +122,12 @@ final class Sweep {
     }
   }
 
+  /**
+   * Tells restores to leave out the batch's versions, and then erases its index entries and rows.
+   *
+   * @param absentAt a time before the check that found the rows absent. Restores leave out the
+   * versions up to it
+   */
   private void erase(
       Table table, ListMultimap<Key, @Nullable Object[]> batch, HlcTimestamp absentAt) {
     Set<Key> rows = batch.keySet();

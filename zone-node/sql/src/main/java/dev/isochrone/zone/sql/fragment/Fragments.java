@@ -33,15 +33,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs fragments on the replicas of this node. A <b>fragment</b> is a part of a query's plan above
- * one scan, and runs in <b>pages</b> of about 25 ms. Each call names the keys that are left, so the
- * node needs no state; it keeps a fragment between its pages only to save the decoding.
- * Thread-safe; never blocks.
+ * one scan, and runs in <b>pages</b> of about 25 ms. Each call names the key ranges that are left,
+ * its <b>pieces</b>, so the node needs no state; it keeps a fragment between its pages only to save
+ * the decoding.
+ *
+ * <p>A call may leave out the fragment's bytes. If the node does not have the fragment then, it
+ * answers {@code Reply.Unknown}. A call asks either for one page of one partition, or for the
+ * combined pages of this region's partitions, which a {@link RegionMerge} collects.
+ *
+ * <p>Thread-safe; never blocks.
  */
 public final class Fragments implements FragmentServer {
   /** Other queries wait for at most a few pages. */
   private static final Duration PAGE_TIME = Duration.ofMillis(25);
 
-  /** A page with so little time left has waited in a long queue. Brief pages shorten that queue. */
+  /**
+   * A page whose call has less than this time left until its deadline has waited in a long queue.
+   * It runs only for {@code LATE_PAGE_TIME}, because brief pages shorten that queue.
+   */
   private static final Duration LATE = Duration.ofMillis(1_500);
 
   private static final Duration LATE_PAGE_TIME = Duration.ofMillis(3);
@@ -66,7 +75,7 @@ public final class Fragments implements FragmentServer {
     private @Nullable Fragment decoded;
     private volatile boolean isCancelled;
 
-    /** Whether a page has used up its time. */
+    /** Whether a page has used up its time. The further pages then run on {@code longThreads}. */
     private volatile boolean isLong;
 
     private Kept(Bytes bytes) {
@@ -179,6 +188,11 @@ public final class Fragments implements FragmentServer {
                 () -> Step.done(read(replica, view, fragment, call, deadline))));
   }
 
+  /**
+   * Prepares the read of a page. At the rows' home, the snapshot must cover the pieces, and the
+   * same slots of the <b>colocated</b> tables, in which the fragment looks up rows. A job that
+   * reads local copies instead takes the call's moment as it is.
+   */
   private Step<SnapshotReads.View> open(PartitionReplica replica, Call.Compute call) {
     if (call.job().readsCopies()) {
       return Step.done(

@@ -38,8 +38,10 @@ import java.util.function.Function;
 
 /**
  * Carries the claims of table and advisory locks between nodes: both ends of {@code
- * isochrone.internal.v1.SqlLocks}. It also tells the lock protocol which nodes and regions there
- * are, by this node's directory.
+ * isochrone.internal.v1.SqlLocks}. {@code peer} makes the calls, and {@code serve} answers them. A
+ * call's result is empty if the other node is unknown, refuses or stays silent.
+ *
+ * <p>It also tells the lock protocol which nodes and regions there are, by this node's directory.
  */
 final class GrpcLocks implements LockEnvironment {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
@@ -47,6 +49,11 @@ final class GrpcLocks implements LockEnvironment {
   private final NodeParts node;
   private volatile Members members;
 
+  /**
+   * What the lock protocol needs of one version of the directory. {@code nodes} has all nodes, but
+   * {@code regions} leaves out the regions that are failed over. {@code homes} has the regions
+   * whose nodes grant advisory locks.
+   */
   private record Members(
       long version,
       int formatLevel,

@@ -20,7 +20,15 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 
-/** The SQL of one node. Pass {@code NodeSql::new} to {@code ZoneNode.start}. */
+/**
+ * The SQL of one node, as the rest of the node sees it. The node's module can't depend on SQL, so
+ * pass {@code NodeSql::new} to {@code ZoneNode.start}.
+ *
+ * <p>It joins three features: {@code stores} has the engine and its access to rows, {@code
+ * connections} has the port for PostgreSQL's clients, and {@code lost} serves the transactions that
+ * a failover has undone. The types named {@code Defined...} let requests over gRPC use the tables
+ * that SQL defines, with their constraints and indexes.
+ */
 public final class NodeSql implements SqlLayer {
   private final StoreFeature stores;
   private final SqlFeature connections;
@@ -97,7 +105,10 @@ public final class NodeSql implements SqlLayer {
         .register(registry);
   }
 
-  /** See {@link dev.isochrone.zone.sql.index.CopyIndexes#unfilled}. */
+  /**
+   * The number of indexes of multi-master tables that a replica of this node has yet to fill; see
+   * {@link dev.isochrone.zone.sql.index.CopyIndexes#unfilled}.
+   */
   public long unfilledIndexes() {
     return stores.indexes().unfilled();
   }

@@ -77,6 +77,10 @@ public final class HistoryLog {
    */
   private record Draft(Segment segment, List<OldVersion> entries, Span span, HlcTimestamp floor) {}
 
+  /**
+   * The history of one table: its segments and floor in {@code series}, and the entries that are
+   * not written yet in {@code buffer}.
+   */
   private static final class Table {
     Series series = Series.EMPTY;
 
@@ -100,6 +104,7 @@ public final class HistoryLog {
 
   @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
 
+  /** The segments with blocks that are not synced yet, by their numbers. */
   @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
   @GuardedBy("this") private long unsyncedBytes;
@@ -120,6 +125,7 @@ public final class HistoryLog {
    */
   @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
 
+  /** The partition's metadata after the last log entry that apply has ended. */
   @GuardedBy("this") private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
@@ -130,9 +136,16 @@ public final class HistoryLog {
 
   @GuardedBy("this") private long failures;
 
-  /** Counts the changes of multi-master rows in the present log entry. */
+  /**
+   * Counts the changes of multi-master rows in the present log entry. They can share one time, so
+   * the count gives their order.
+   */
   @GuardedBy("this") private int mergeSteps;
 
+  /**
+   * Raises floors, or remembers versions, when a failover or the loss of a region makes a part of
+   * the past wrong.
+   */
   @GuardedBy("this") private final RegionLosses losses;
 
   /** Continues from the files, for a store that was opened with this metadata. */
@@ -471,6 +484,10 @@ public final class HistoryLog {
     }
   }
 
+  /**
+   * Notes an entry whose versions have arrived out of order. Up to its time, readers must expect
+   * several entries of a row to cover the same time.
+   */
   private static void noteDisorder(Table table, OldVersion entry) {
     if (entry.isOutOfOrder()) {
       table.series = table.series.withDisorder(entry.changedAt());

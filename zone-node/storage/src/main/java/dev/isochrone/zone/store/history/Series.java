@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The history of one table in one replica, without the entries that wait to be written.
+ * The history of one table in one replica, without the entries that wait to be written. An
+ * <b>entry</b> says what a row was until a newer version replaced it, and a <b>segment</b> is a
+ * file of such entries.
  *
  * @param floor history is complete after this time: no later entry was dropped, and no later
  * version missed
@@ -52,7 +54,7 @@ record Series(HlcTimestamp floor, HlcTimestamp disorderedUpTo, List<Segment> seg
     return new Series(floor, disorderedUpTo.max(upTo), segments);
   }
 
-  /** Adds a segment, or replaces its shorter form. */
+  /** Adds a segment. If the series has it from before an append, the new form replaces that one. */
   Series with(Segment segment) {
     List<Segment> next = new ArrayList<>(without(segment).segments);
     next.add(segment);

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The identity of a partition, set by the first command of its log (INIT), or by a split or merge.
+ * Which partition a replica belongs to, and which slots that partition owns. It is set by the first
+ * command of the partition's log (INIT), or by a split or merge.
+ *
+ * @param layoutVersion the version of the region's layout from which the slots come
+ * @param slots ascending
  */
 public record PartitionIdentity(OriginPartition self, long layoutVersion, List<SlotRange> slots) {
   public PartitionIdentity {

@@ -11,11 +11,16 @@ import java.util.zip.CRC32C;
 
 /**
  * The stored form of a run's blocks: {@code u8 is compressed | content | u32 checksum}. Checksum
- * and encryption cover the block's place, so an intact block in a wrong place is detected, too.
+ * and encryption cover the block's <b>place</b>, which is the run's number and the block's offset
+ * in the file. So an intact block in a wrong place is detected, too.
  *
  * @param key encrypts the content; empty for a run in plaintext
  */
 record BlockEnvelope(long run, Optional<DataKey> key) {
+  /**
+   * Encrypts a block's content, and adds the flag and the checksum. The caller has already
+   * compressed the content if {@code isCompressed}.
+   */
   Bytes seal(long offset, Bytes content, boolean isCompressed) {
     int flag = isCompressed ? 1 : 0;
     byte[] place = place(offset, flag);

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * States that a replica fetched from another one and keeps on disk until they are installed. An
+ * States that a replica fetched from another one and keeps on disk until they are installed. A
+ * <b>state</b> is the whole content of a store at one log position, like a snapshot in Raft. An
  * install replaces the store's content in several steps. If a crash interrupts it, it starts again
  * from the file here, because no log still has the entries that the old content was made of.
  *
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  */
 public final class FetchedStates {
   private static final Pattern NAME = Pattern.compile("state-(\\d{1,19})-(\\d{1,19})");
+  /** The name of a state's file until it is complete and verified. */
   private static final String PART = "state.part";
 
   private final Path directory;
