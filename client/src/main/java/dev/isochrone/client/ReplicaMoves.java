@@ -29,10 +29,11 @@ public final class ReplicaMoves {
   }
 
   /**
-   * Lets other nodes store what a node stores, and returns what still has to move, which goes on
-   * afterwards. Idempotent: repeat the call until it returns nothing.
+   * Moves the replicas of a node to other nodes, and returns the moves that have not ended. These
+   * go on after the call. Idempotent: repeat the call until it returns nothing.
    *
-   * @param by the node that takes over; empty to choose one for each log
+   * @param by the node that takes over; if empty, one is chosen for each Raft log, whose partitions
+   * move together
    * @param isDryRun only returns what would move
    * @throws RefusedException there is no such node, or no node that can take over
    */
@@ -86,7 +87,10 @@ public final class ReplicaMoves {
         MoveWire::fromProto);
   }
 
-  /** The nodes of a region as its controllers see them, and what these do by themselves. */
+  /**
+   * The nodes of a region as its controllers see them, and what the controllers do by themselves to
+   * keep each partition on enough nodes.
+   */
   public NodeReport nodes(Region region) throws RefusedException {
     return client.askNow(
         IsochroneClient.addresses(client.findRegion(region).nodes().values()),

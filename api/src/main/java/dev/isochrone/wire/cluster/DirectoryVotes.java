@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who votes in a directory, as a controller sees it.
+ * The voters of one of the controllers' Raft groups, as a controller sees them. Each region has
+ * such a group for its own directory, and the cluster has one for the global directory.
  *
  * @param region whose directory it is; empty for the global directory
  * @param voters empty if none answers the controller
@@ -20,7 +21,8 @@ public record DirectoryVotes(Optional<Region> region, List<Voter> voters, boolea
   /**
    * A controller with a vote.
    *
-   * @param disk its name, with a suffix such as {@code -disk2} if it had earlier disks
+   * @param disk the controller's name as a voter. It has a suffix such as {@code -disk2} if the
+   * controller had earlier disks
    */
   public record Voter(NodeId disk, Region region, boolean answers) {}
 }

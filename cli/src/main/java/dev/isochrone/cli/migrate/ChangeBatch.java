@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyIn;
 
 /**
- * The net effect of consecutive changes of the source, which is then written to the target at once.
- * For each whole row it counts how many equal rows its table gains or loses. An update counts -1
- * for the old row and +1 for the new one, so a thousand updates of a row leave two entries.
+ * The net effect of consecutive changes in the PostgreSQL database that is migrated (the source),
+ * which is then written to Isochrone (the target) at once. For each whole row it counts how many
+ * equal rows its table gains or loses. An update counts -1 for the old row and +1 for the new one,
+ * so a thousand updates of a row leave two entries.
  *
  * <p>A flush first deletes rows and then inserts rows, so rows can swap their unique values.
  */

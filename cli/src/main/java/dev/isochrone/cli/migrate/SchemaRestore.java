@@ -17,11 +17,13 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Runs the statements of a dump in an open transaction, and turns the refusals into findings. A
- * refusal blocks the migration if the object holds, computes or protects rows. Other objects, such
- * as a plain index, are left out with a warning.
+ * Runs the statements of a schema dump from PostgreSQL (the source) in an open transaction of
+ * Isochrone (the target), and turns the refusals into findings for the user. A refusal blocks the
+ * migration if the object holds, computes or protects rows. Other objects, such as a plain index,
+ * are left out with a warning.
  */
 final class SchemaRestore {
+  /** Matches the start of the statements whose refusal is only a warning. */
   private static final Pattern OPTIONAL =
       Pattern.compile(
           "CREATE (INDEX|STATISTICS|EXTENSION|EVENT TRIGGER) |CREATE FUNCTION .* RETURNS event_trigger|COMMENT |GRANT |ALTER (INDEX|STATISTICS|EVENT TRIGGER) ");
@@ -91,6 +93,9 @@ final class SchemaRestore {
    * @param runsAsOwner whether the object is a SECURITY DEFINER function
    */
   private static Finding judge(Step step, SQLException answer, boolean runsAsOwner) {
+    // The SQLSTATEs here: 42501 is a missing privilege, 42P01 a missing relation, and 42883 a
+    // missing function. The others say that an object exists already. A step whose kind ends with
+    // ACL grants or revokes privileges.
     Matcher owner = OWNER.matcher(step.sql());
     Matcher role = MISSING_ROLE.matcher(describe(answer));
     boolean lacksRole = role.find();

@@ -25,7 +25,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code isochrone subject create}. */
+/**
+ * {@code isochrone subject create}.
+ *
+ * <p>Rows that were written before their subject existed are on the disks without its key, so an
+ * erasure would only hide them. The command therefore looks for such rows twice: before it creates
+ * the subject, and again once all nodes know the subject. A repeated command, which finds the
+ * subject already there, skips the first search.
+ */
 @Command(
     name = "create",
     description = {
@@ -70,7 +77,12 @@ final class SubjectCreateCommand extends ClientCommand {
       description = "Do not look for rows that exist already. An erasure only hides them.")
   private boolean ignoresExisting;
 
-  /** The rows of one {@code --rows}. */
+  /**
+   * The rows of one {@code --rows}.
+   *
+   * @param hasStrongScan whether the range is a single partition key of a table with homes, so that
+   * a strong scan can read it
+   */
   private record Rows(Table table, ScanRange range, SubjectScope scope, boolean hasStrongScan) {}
 
   SubjectCreateCommand() {

@@ -69,8 +69,9 @@ public final class RoutingTable {
     for (RegionEntry region : directory.regions().values()) {
       List<PartitionReplicas> replicas = new ArrayList<>();
       for (PartitionEntry partition : region.layout().entries()) {
-        // The child of a split continues the write sessions of its parent. So it gets the parent's
-        // id here, and the client numbers the writes to both together.
+        // A partition recognises a repeated write by its number in the client's write session. The
+        // child of a split continues the sessions of its parent. So it gets the parent's id here,
+        // and the client numbers the writes to both together.
         PartitionReplicas.PartitionId id =
             partition.isChild()
                 ? replicas.get(partition.parent()).id()
@@ -215,7 +216,7 @@ public final class RoutingTable {
     }
   }
 
-  /** The nodes of those servers that are in the first one's region, in the order of their ids. */
+  /** Of these servers, the nodes that are in the same region as the first server, ordered by id. */
   List<NodeEntry> inRegionOfFirst(List<Endpoint> servers) {
     RegionEntry region = regionsOfNodes.get(servers.get(0).node());
     List<NodeEntry> nodes = new ArrayList<>();

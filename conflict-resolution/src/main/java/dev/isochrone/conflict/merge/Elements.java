@@ -29,12 +29,16 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The content of a row with the policy {@code merge}, as a set of elements. Immutable.
+ * The content of a multi-master row with the policy {@code merge}, as a set of elements. Immutable.
  *
- * <p>An element is a value with its field and the stamp of its write. A set has an element for each
- * addition of a member. A counter, maximum or minimum has one for each region: if eu-west has added
- * 1 and us-east 2, the counter has two elements and reads as 3. Any other field is <b>plain</b>,
- * and shows its element with the greatest stamp.
+ * <p>An element is a value with its field and the stamp of its write. A field that is a set has an
+ * element for each addition of a member. A counter, maximum or minimum has one for each region: if
+ * eu-west has added 1 and us-east 2, the counter has two elements and reads as 3. Any other field
+ * is <b>plain</b>, and shows its element with the greatest stamp.
+ *
+ * <p>In a table of SQL, each write also repeats the row's plain fields as <b>fallbacks</b>, which
+ * show only if their field has no other element. Without them, an update that is concurrent with a
+ * deletion would leave a row with only the updated columns.
  *
  * <p>Each version has all elements that its region had. An element survives among concurrent
  * versions unless one of them has seen it and lacks it. This is the observed-remove set without

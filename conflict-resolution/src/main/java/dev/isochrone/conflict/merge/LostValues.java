@@ -10,14 +10,22 @@ import dev.isochrone.model.table.ConflictPolicy;
 import java.util.Optional;
 
 /**
- * The conflict records of rows with the policy {@code merge}. A record has the values of one write
- * that have lost against concurrent writes. The fields of that write can lose at different times,
- * so the record can grow.
+ * Creates and combines the conflict records of multi-master rows with the policy {@code merge}, in
+ * which concurrent writes are combined field by field. A record has the values of one write that
+ * have lost against concurrent writes. The fields of that write can lose at different times, so the
+ * record can grow.
+ *
+ * <p>A record is <b>decided</b> once it belongs to the conflict log that all regions share. Until
+ * then it is hidden in the region that made it. A decided record is <b>open</b> ({@code RECORDED})
+ * until it is withdrawn, or an operator settles it.
  */
 public final class LostValues {
   private LostValues() {}
 
-  /** A record that is the same in every region that creates it. */
+  /**
+   * Creates an open record, which is the same in every region that creates it. Its versions have
+   * the home epoch 0, like all versions of multi-master rows.
+   */
   public static ConflictRecord record(StoredKey key, Elements.Loss loss, int policyVersion) {
     RowVersion loser =
         new RowVersion(
@@ -38,8 +46,9 @@ public final class LostValues {
   }
 
   /**
-   * Like {@link ConflictRecord#merged}, for records of any policy. A record that gains a value is
-   * open again, even if an operator had settled it.
+   * Combines two records of the same losing write, like {@link ConflictRecord#merged}, and accepts
+   * records of any policy. Under {@code merge}, the result has the lost values of both. A record
+   * that gains a value is open again, even if an operator had settled it.
    */
   public static ConflictRecord merged(ConflictRecord first, ConflictRecord second) {
     if (first.policy() != ConflictPolicy.MERGE

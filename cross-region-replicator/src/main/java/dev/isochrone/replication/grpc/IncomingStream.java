@@ -36,17 +36,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incoming gRPC stream. It carries either one link, or many links whose messages travel
- * together in <i>bundles</i>. Each link has its own {@link LinkReceiver}.
+ * One incoming gRPC stream of changes from another region. It carries either one link, or many
+ * links whose messages travel together in <i>bundles</i>. A link here carries the changes of one
+ * partition of that region: it begins with a hello, and then brings batches. Each link has its own
+ * {@link LinkReceiver}, the state machine of the protocol, and its own <i>inbox</i>, which proposes
+ * the batches to the logs of this region's partitions.
  *
  * <p>gRPC's threads bring messages of the sender, and the inbox brings results of proposals. Both
  * post events to {@code syncContext}, which runs them one at a time on one of these threads,
  * without blocking the other. Slow work, such as decoding, happens before that on gRPC's thread.
  *
  * <p>The next message is requested after the previous one was handled. So at most one message waits
- * here, and credits limit the number of proposals. All streams share a budget of bytes for their
- * proposals. While it is used up, a stream with an open proposal requests no further message. A
- * stream without one still does, so that each stream advances.
+ * here, and the credits that a receiver gives its sender limit the number of proposals. All streams
+ * share a budget of bytes for their proposals. While it is used up, a stream with an open proposal
+ * requests no further message. A stream without one still does, so that each stream advances.
  */
 final class IncomingStream implements StreamObserver<FromSender> {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingStream.class);
@@ -82,8 +85,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
   // Accessed only by events that syncContext runs.
   private final ServerCallStreamObserver<FromReceiver> responses;
   private final Map<Long, Link> links = new HashMap<>();
+  /** The answers that the next {@code flush} sends together. */
   private final FromReceiver.Builder bundle = FromReceiver.newBuilder();
   private boolean ended;
+  /** The number of proposals of this stream that have no result yet. */
   private int proposals;
 
   /** Whether the next message has not been requested yet. */
@@ -287,6 +292,8 @@ final class IncomingStream implements StreamObserver<FromSender> {
         responses.onNext(ReplicationWire.toProto(action));
       } else {
         bundle.addBundle(ReplicationWire.toProto(action).toBuilder().setLink(number));
+        // The first answer of a bundle schedules the flush. That runs when the thread ends its
+        // present unit of work, so the other answers of that unit share the message.
         if (bundle.getBundleCount() == 1) {
           context.batching().defer().execute(() -> syncContext.execute(IncomingStream.this::flush));
         }

@@ -46,6 +46,7 @@ public final class ProxyNetwork {
   private final int network;
   private volatile Servers servers;
 
+  /** By proxied connection (called a line here), the number of faults that reject it. */
   @GuardedBy("this") private final Map<String, Integer> blockCounts = new HashMap<>();
 
   @GuardedBy("this") private long faultCount;

@@ -19,18 +19,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The configuration of a controller.
+ * The configuration of a controller. A controller takes part in two Raft groups: the directory of
+ * its own region, with the region's other controllers, and the <b>global directory</b> of the
+ * cluster, in which at most one controller of each region votes.
  *
  * @param controller id of this controller; must be one of {@code controllers}
  * @param dataDir data directory, used by this controller only
  * @param clusterName the same for all controllers of a cluster
  * @param controllers all controllers of this region, and all voters of the global directory. The
- *     voters must be the same for all controllers of a cluster
+ * voters must be the same for all controllers of a cluster
  * @param group Raft settings of both directories; generous, because regions are far apart and no
- *     request waits for an election
+ * request waits for an election
  * @param reconcileInterval interval of {@code ControllerReconciler}
  * @param replaceAfter the silence after which another node takes over a node's partitions; zero:
- *     never
+ * never
  * @param balance when uneven load is evened out
  * @param scale how the number of nodes is advised
  * @param listenAddresses addresses to bind; other servers use those in {@code controllers}
@@ -142,14 +144,17 @@ public record RegionControllerConfig(
   }
 
   /**
-   * How long a controller with an empty disk waits before it gives up its former disk, which may
-   * only not be mounted yet: a minute by default.
+   * How long a controller that starts with an empty disk waits before that disk replaces its former
+   * one: a minute by default. The former disk may still exist, and merely not be mounted yet.
    */
   public Duration lostAfter() {
     return group.electionTimeoutMax().multipliedBy(ELECTIONS_UNTIL_LOST);
   }
 
-  /** The silence after which another controller takes a vote: five minutes by default. */
+  /**
+   * How long a voter may be silent before its vote moves to another controller: five minutes by
+   * default.
+   */
   public Duration moveVoteAfter() {
     return lostAfter().multipliedBy(5);
   }

@@ -226,6 +226,9 @@ public record GlobalDirectoryState(
   /**
    * The <b>annex</b>: a state with only the moved homes, the access policy and the subjects. These
    * are large and seldom change, so servers encode and send them apart from the rest.
+   *
+   * <p>The annex lacks the real home version. It gets the greatest possible one, because no moved
+   * home may have an epoch above the home version.
    */
   public GlobalDirectoryState annex() {
     return EMPTY
@@ -456,6 +459,10 @@ public record GlobalDirectoryState(
         change(next -> next.controllers.put(bind.controller(), bind.instance())));
   }
 
+  /**
+   * Gives a region that has lost its state a new origin. That is possible only while the cluster
+   * has no tables and has not placed its partitions, and no domain names the region.
+   */
   private CommandResult<GlobalDirectoryState> beginIncarnation(
       GlobalDirectoryCommand.BeginIncarnation begin) {
     RegionRecord regionRecord = regions.get(begin.region());

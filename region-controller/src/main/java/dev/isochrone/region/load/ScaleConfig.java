@@ -3,12 +3,12 @@ package dev.isochrone.region.load;
 import java.time.Duration;
 
 /**
- * How the controllers of a region advise on its number of nodes.
+ * How the controllers of a region advise on the number of nodes that each of its zones needs.
  *
  * @param nodesMin the least number that is advised for a zone
  * @param nodesMax the advice does not grow beyond this
- * @param outAfter for how long the nodes must have been too few
- * @param inAfter for how long one must have been spare
+ * @param outAfter the advice rises once a zone has had too few nodes for this long
+ * @param inAfter the advice falls once a zone has had a spare node for this long
  * @param nodeBytesMax a larger disk counts as this large
  */
 public record ScaleConfig(

@@ -20,7 +20,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Repeats the publications of staged commits that a restored directory may lack. Its calls block.
+ * Part of the restore of the global directory from a copy, after the controllers have lost their
+ * majority. It repeats the publications of staged commits that the copy may lack. Its calls block.
+ *
+ * <p>A staged commit ends in these steps. The directory <b>decides</b> it, a node writes its
+ * patches, the directory <b>seals</b> it and raises the home version as a fence, and then it
+ * <b>publishes</b> the commit, which opens its tables again. A partition has passed the fence once
+ * it has frozen that version.
  *
  * <p>Suppose that the newest copy shows a decided commit with a patch. The lost directory may have
  * published that commit, and lost nodes may have known it and taken later writes. If the patch were
@@ -41,7 +47,7 @@ import java.util.stream.Stream;
  * lack any write.
  *
  * @param silent the regions that the restore forgets
- * @param named the names of the nodes and regions that are lost for good
+ * @param named the names of the nodes and regions that the operator has declared lost for good
  * @param dropped the tables that the operator gives up
  */
 public record LostPublications(
@@ -53,6 +59,8 @@ public record LostPublications(
     GlobalDirectoryState state = copy;
     for (String id : copy.commits().byId().keySet()) {
       CommitChanges commit = new CommitChanges(state, id);
+      // The two cases of the class comment: a decided commit with patches but without its seal, and
+      // a sealed one. The second matters only if nodes are lost for good.
       if (commit.needsNode()) {
         state = publishIfFenced(state, id, unknownVersion);
       } else if (!named.isEmpty() && commit.phase() == CommitChanges.Phase.PATCHED) {

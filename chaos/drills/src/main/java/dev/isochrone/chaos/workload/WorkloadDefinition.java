@@ -7,7 +7,11 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 
-/** Table, workers and checks of a workload. */
+/**
+ * The table, workers and checks of a workload, which puts load on the cluster while a drill injects
+ * faults. The workers record their operations in a <b>history</b>, each under a key, and the checks
+ * judge that history afterwards.
+ */
 interface WorkloadDefinition {
   /**
    * Returns the table to create. If {@link #statements} create it instead, only its kind is used.
@@ -15,7 +19,8 @@ interface WorkloadDefinition {
   TableSpec table();
 
   /**
-   * Returns the SQL that creates and fills the tables, in a new schema; none for gRPC's clients.
+   * Returns the SQL that creates and fills the tables, in a new schema. Empty for a workload that
+   * uses gRPC instead of SQL.
    */
   default List<String> statements() {
     return List.of();
@@ -29,7 +34,10 @@ interface WorkloadDefinition {
     return List.of();
   }
 
-  /** Returns whether the table's rule makes the region the home of this history key's rows. */
+  /**
+   * Returns whether the table's rule for homes gives this region the rows that the history has
+   * under this key. The check that rows have one home at a time uses it.
+   */
   default boolean hasHome(String key, Region region) {
     return false;
   }

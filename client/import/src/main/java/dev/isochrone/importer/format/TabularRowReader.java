@@ -335,6 +335,10 @@ public final class TabularRowReader implements RowReader {
     }
   }
 
+  /**
+   * Removes the apostrophe with which an export keeps spreadsheets from running a cell as a
+   * formula, if the file was exported that way.
+   */
   private Cell unguarded(Cell cell) {
     return layout.isGuarded() && cell instanceof Cell.Text text
         ? new Cell.Text(FormulaGuard.remove(text.text()))
@@ -364,6 +368,7 @@ public final class TabularRowReader implements RowReader {
         : ValueType.STRING;
   }
 
+  /** Whether the column has numbers whose decimal mark, a point or a comma, must be detected. */
   private boolean detectsMark(int column) {
     return FieldDialect.isNumber(type(column)) && !dialects.get(column).hasDecimalComma();
   }

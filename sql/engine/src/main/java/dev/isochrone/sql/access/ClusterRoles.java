@@ -15,17 +15,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The predefined roles that give actions of the cluster. Their members have those as if by {@code
- * isochrone grant}, in all interfaces. Pure.
+ * The predefined roles of SQL whose members may administer or monitor the cluster. A member has the
+ * role's permissions as if {@code isochrone grant} had given them, in all interfaces and not only
+ * in SQL. Pure.
  */
 public final class ClusterRoles {
   public static final String ADMIN = "pg_cluster_admin";
 
-  /** This role and {@code SIGNAL} give no action of the cluster, and count only in SQL. */
+  /** This role and {@code SIGNAL} give no permission on the cluster, and count only in SQL. */
   public static final String READ_STATS = "pg_read_all_stats";
 
   public static final String SIGNAL = "pg_signal_backend";
 
+  /** What each role permits, in the syntax of {@code isochrone grant}, without the holder. */
   private static final ImmutableMap<String, String> GRANTS =
       ImmutableMap.of(
           "pg_monitor",

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Binds operators and the other forms of comparison, also between rows. */
+/**
+ * Binds operators and the other forms of comparison, also between rows. Binding turns parsed syntax
+ * ({@code Expr}) into a typed expression that can be evaluated ({@code Scalar}).
+ */
 record Comparisons(ExprBinder exprs) {
   private static final Set<String> ROW_SYMBOLS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
@@ -115,6 +118,8 @@ record Comparisons(ExprBinder exprs) {
       List<Scalar> left = fields(in.operand());
       List<Scalar> alternatives = new ArrayList<>();
       for (Expr row : in.list()) {
+        // Each alternative repeats the left row, which counts against the limit on a statement's
+        // size.
         left.forEach(exprs.binding()::countParts);
         alternatives.add(compare(left, "=", fields(row)));
       }
@@ -151,7 +156,7 @@ record Comparisons(ExprBinder exprs) {
     }
   }
 
-  /** Compares with any or all elements of an array. */
+  /** Binds {@code left symbol ANY (array)}, or {@code ALL} if {@code isAll}. */
   Scalar each(Scalar left, String symbol, boolean isAll, Scalar array) {
     Type element =
         array.type().equals(Types.UNKNOWN)

@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Binds the expressions in definitions: checks, defaults, indexes and {@code USING}. */
+/**
+ * Binds the expressions in definitions: checks, defaults, indexes and {@code USING}. Binding
+ * resolves the names and types of a parsed expression. Each column of the row gets a slot, from
+ * which the expression reads its value.
+ */
 public final class Expressions {
   private Expressions() {}
 
@@ -51,8 +55,11 @@ public final class Expressions {
   }
 
   /**
-   * Binds a trigger's condition. Its input has the columns and the whole of {@code old}, then those
-   * of {@code new}.
+   * Binds a trigger's {@code WHEN} condition. The values on which it is evaluated come in this
+   * order: each column of {@code old}, {@code old} as one row value, each column of {@code new},
+   * and {@code new} as one row value.
+   *
+   * @param whole the type of a whole row
    */
   public static RowExpression overVersions(
       Library library, Context context, List<Type.Field> columns, Type whole, Expr expr) {

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  */
 final class LiteralReader {
   private final Environment session;
+  /** Above 0 while the text of a stored view is being bound. */
   private int viewDepth;
   private boolean isDefiningView;
 
@@ -20,11 +21,15 @@ final class LiteralReader {
     this.session = session;
   }
 
-  /** Makes it refuse literals that the stored view would read differently. */
+  /**
+   * Notes that the statement creates a view. From now on, literals are refused if the stored view
+   * would read them differently than this session does.
+   */
   void onNewView() {
     isDefiningView = true;
   }
 
+  /** Runs work that binds the text of a stored view, so that its dates are read month first. */
   <T> T inView(Supplier<T> binder) {
     viewDepth++;
     try {

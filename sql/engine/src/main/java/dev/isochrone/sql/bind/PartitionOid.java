@@ -9,10 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The column {@code tableoid} of a partitioned table: the OID of the partition that has a row.
+ * The column {@code tableoid} of a table with {@code PARTITION BY}: the OID of the partition that
+ * has the current row. It is computed from the row's value in the partitioning column.
  *
- * @param operands the value by which the table is partitioned, and the {@link Range#presence} of
- * the row
+ * @param operands two values. The first is the row's value in the partitioning column. The second
+ * is the row's {@link Range#presence}, which is null exactly if an outer join has found no row. The
+ * result is then null, too
  */
 record PartitionOid(Table table, List<Scalar> operands) implements Scalar {
   @Override

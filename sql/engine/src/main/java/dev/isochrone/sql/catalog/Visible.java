@@ -34,8 +34,9 @@ import java.util.stream.Stream;
  * classes that fill system tables read the schema through it.
  *
  * @param keys present in a <b>lookup</b>, a query such as {@code WHERE relname = 'orders'} that
- * needs only the rows for some OIDs or names. The lists of relations then have only the relations
- * that have such an OID or name themselves or in a part, with their indexes
+ * needs only the rows for some OIDs ({@code Long}) or names. The lists of relations then have only
+ * the relations that have such an OID or name, or whose indexes or constraints have one. The
+ * indexes of these relations are listed too
  * @param isStandard whether it is for {@code information_schema}, which hides what a role can't use
  */
 record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) {
@@ -188,8 +189,8 @@ record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) 
   }
 
   /**
-   * Whether {@code information_schema} shows an object that needs this right. The test is skipped
-   * for a caller that {@code CREATE ROLE} has not made, who sees all that its grants on the cluster
+   * Whether {@code information_schema} shows an object that needs this right. A caller that {@code
+   * CREATE ROLE} has not made skips the test. It sees all objects that its grants on the cluster
    * name.
    */
   boolean shows(Predicate<Actor> hasRight) {

@@ -135,6 +135,7 @@ public final class Definitions {
       Truncation.run(editor, truncate);
       return "TRUNCATE TABLE";
     }
+    // A dump appends a sequence's placement to its comment. That part is applied, and removed.
     Definition.Comment comment =
         SequenceHomes.takePlacement(editor, (Definition.Comment) statement);
     editor.run(edit -> comment(edit, comment));

@@ -21,12 +21,17 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code CREATE DOMAIN} and {@code ALTER DOMAIN}. */
+/**
+ * {@code CREATE DOMAIN} and {@code ALTER DOMAIN}. A domain's definition has the <b>shape</b> of a
+ * table with the single column {@code value}. That column has the base type, the default and {@code
+ * NOT NULL}, and the domain's checks are the table's.
+ */
 final class Domains {
   private Domains() {}
 
   static void create(Edit edit, Definition.CreateDomain create) {
     Type base = edit.resolver().type(create.value().type());
+    // PostgreSQL's categories of pseudo-types and of the type unknown.
     if (base.category() == 'P' || base.category() == 'X') {
       throw SqlState.DATATYPE_MISMATCH.error("\"%s\" is not a valid base type for a domain", base);
     }
@@ -122,6 +127,10 @@ final class Domains {
         .withShape(bodyOf(domain).shape().without(check));
   }
 
+  /**
+   * Throws {@code failure} if a value in any column of this domain violates the condition. It
+   * refuses a column that has the domain within another type, such as an array.
+   */
   private static void validate(
       Editor editor, SqlObject domain, String condition, SqlState failure) {
     for (Table table : UserTypes.tablesOf(editor.view().schema(), domain)) {

@@ -32,9 +32,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of DDL for a session. For each step it makes an {@link Edit}, checks the rights,
- * locks the affected tables and stores the draft. Then it does the work on rows that the step has
- * planned.
+ * Runs the steps of DDL for a session. A step is a function that changes definitions through an
+ * {@link Edit}. The edit collects these changes in memory, in a <b>draft</b>, and notes the work
+ * that existing rows need: a rewrite or a validation. For each step the editor makes an edit,
+ * checks the rights, locks the affected tables and stores the draft. Then it does that work on
+ * rows.
  *
  * <p>A step can run several times, because it is repeated if the schema has changed meanwhile. So a
  * step should change only its edit.
@@ -114,6 +116,11 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     online.ifPresentOrElse(rewrites -> rewrites.whenClosed(work), () -> work.accept(this));
   }
 
+  /**
+   * Runs the step again in a transaction of its own, which commits the new definition together with
+   * the rewritten rows. The transaction has its own workspace, which keeps uncommitted DDL and
+   * rows.
+   */
   private void rewriteAtOnce(Consumer<Edit> step) {
     Workspace workspace = context.workspace().sibling();
     try (var own = SqlTransaction.begin(context.store(), workspace, context::checkCancelled)) {
@@ -163,7 +170,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
 
   /**
    * Like {@code undo}, for a statement that has written rows. It first rolls those back, because
-   * writing them may have closed their table.
+   * writing them may have closed their table to other writers.
    */
   void undoFilled(RuntimeException failure, Consumer<Edit> step) {
     if (mode == Mode.AT_ONCE) {
@@ -261,6 +268,12 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
    * If the transaction later writes the table, {@link SessionLocks#excludeRowLocks} takes a
    * stronger one.
    *
+   * <p>{@code SHARE_UPDATE_EXCLUSIVE} lets writers go on, and suffices if they can ignore the
+   * change ({@code keepsWrites}). {@code SHARE_ROW_EXCLUSIVE} keeps writers out. It suffices if
+   * transactions that only read or lock rows can ignore the change ({@code keepsReads}), and this
+   * transaction has not written or locked rows of the table ({@code isHeld}). {@code EXCLUSIVE}
+   * also keeps out those that lock rows.
+   *
    * @param after null if the table is dropped
    */
   private LockMode weakestLock(Edit edit, TableSpec before, @Nullable TableSpec after) {
@@ -289,7 +302,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
    * Refuses to change a table that the session's transaction relies on. An edit that commits by
    * itself can't change a table whose rows the transaction has written or locked. And while
    * deferred checks of a table are pending, no edit may drop it, change its columns, or add or
-   * change a part.
+   * change a part, such as an index, constraint or trigger.
    */
   private void checkUnused(SqlTransaction transaction, Draft draft, TableSpec spec) {
     if (mode == Mode.AT_ONCE && transaction.table(spec).isDependency()) {

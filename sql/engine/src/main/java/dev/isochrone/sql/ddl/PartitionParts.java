@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives one partition the indexes, constraints and row triggers of its parent. The partition's
- * version of such a part is its counterpart. No link is stored: {@link Counterparts} matches the
- * parts that say the same.
+ * Gives one partition of a table with {@code PARTITION BY} the <b>parts</b> of its parent: the
+ * indexes, constraints and row triggers. The partition's version of such a part is its
+ * <b>counterpart</b>. No link is stored: {@link Counterparts} matches the parts that have the same
+ * content. Parts and columns have numbers, which can differ between the parent and the partition.
  */
 record PartitionParts(Editor editor, Table parent, Table partition) {
   /** Repeats in all partitions what a statement has done to the parts of their parent. */
@@ -70,7 +71,10 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
     }
   }
 
-  /** Adds what a table lacks that has just become a partition. */
+  /**
+   * For a table that has just become a partition, adds the counterparts that it lacks. It must have
+   * the parent's checks already.
+   */
   void addMissing() {
     Map<Integer, Part> has = Counterparts.of(parent, partition);
     for (Part part : Counterparts.sharedBy(parent)) {
@@ -86,6 +90,10 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
     }
   }
 
+  /**
+   * Checks the partition's rows against its counterpart {@code own}, if the parent's constraint is
+   * valid and the counterpart is not yet.
+   */
   private void validate(Part part, Part own) {
     if (part.isValid() && !own.isValid() && !(own instanceof Part.Indexed)) {
       Validation.repeat(editor, partition, own.name());

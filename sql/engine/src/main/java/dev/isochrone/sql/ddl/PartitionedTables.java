@@ -23,12 +23,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Wraps the DDL of partitioned tables and their partitions, each of which is an ordinary table. A
- * statement first runs as for any table. Its changes then reach the partitions, and {@link
- * PartitionRules} judges the result. All of that is one transaction.
+ * Wraps the DDL of tables with {@code PARTITION BY} and of their partitions, each of which is an
+ * ordinary table. A statement first runs as for any table. Its changes of columns and of
+ * <b>parts</b> (indexes, constraints and row triggers) are then repeated in the partitions, and
+ * {@link PartitionRules} checks the result. All of that is one transaction.
  */
 final class PartitionedTables {
-  /** The options that leave a table in one home, with the columns that its definition shows. */
+  /**
+   * The options that a partition may have. They keep all its rows in one home, and add no hidden
+   * column.
+   */
   private static final Set<String> OPTIONS_OF_PARTITIONS =
       Set.of(
           "home",
@@ -92,7 +96,13 @@ final class PartitionedTables {
     }
   }
 
-  /** Runs any DDL, and returns its tag. */
+  /**
+   * Runs any statement of DDL. If it concerns a partitioned table or a partition, this adds the
+   * locks, checks and repetitions that these need.
+   *
+   * @param work runs the statement as for an ordinary table, and returns its command tag, such as
+   * {@code ALTER TABLE}
+   */
   static String run(Editor editor, Definition statement, Supplier<String> work) {
     List<QualifiedName> names = subjectsOf(statement);
     if (names.isEmpty()) {
@@ -199,7 +209,10 @@ final class PartitionedTables {
         || action instanceof Alteration.RenameColumn;
   }
 
-  /** Repeats the actions on columns. The constraints of a new column follow as parts. */
+  /**
+   * Repeats the actions on columns in each partition. The constraints of a new column are left out
+   * here, because {@code PartitionParts} adds them afterwards.
+   */
   private static void repeatInPartitions(Editor editor, Table parent, Definition.Alter alter) {
     List<Alteration> actions =
         alter.actions().stream()

@@ -144,6 +144,7 @@ final class TableOptions {
     return options.read("home", Region::new);
   }
 
+  /** Whether a materialized view is refreshed continuously, instead of by {@code REFRESH}. */
   boolean isContinuous() {
     String refresh = values.getOrDefault("refresh", "manual");
     if (!refresh.equals("manual") && !refresh.equals("continuous")) {
@@ -176,8 +177,8 @@ final class TableOptions {
   }
 
   /**
-   * Stores the options that are accepted for PostgreSQL's sake but have no effect, so that the
-   * catalog shows them.
+   * Stores the options that are accepted for PostgreSQL's sake but have no effect, such as {@code
+   * fillfactor} and {@code unlogged}, so that the catalog shows them.
    */
   void noteRemarks(Edit edit, Table table) {
     Tuning.ofTable(edit, table, written);

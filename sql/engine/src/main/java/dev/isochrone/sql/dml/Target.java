@@ -24,7 +24,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The table of a write, and the rules for the values of its columns. */
+/**
+ * The table that a statement writes, while that statement is bound, and the rules for the values of
+ * its columns. Binding resolves the names and types of parsed SQL.
+ *
+ * @param source the scan of the table, with the names of its columns
+ */
 record Target(Binding binding, FromBinder.Source source) {
   static Target bind(Binding binding, From.Named named) {
     QualifiedName name = named.name();
@@ -83,6 +88,11 @@ record Target(Binding binding, FromBinder.Source source) {
         : exprs.bind(expr, value -> assigned(position, value, isOverriding));
   }
 
+  /**
+   * Converts a value to the type of its column, and refuses it if the column is generated.
+   *
+   * @param isOverriding whether the statement says {@code OVERRIDING SYSTEM VALUE}
+   */
   Scalar assigned(int position, Scalar value, boolean isOverriding) {
     SqlColumn column = table().columns().get(position);
     if (column.isGenerated()) {
@@ -99,8 +109,10 @@ record Target(Binding binding, FromBinder.Source source) {
   }
 
   /**
-   * Checks the value that {@code SET} gives a column of a multi-master table that merges its rows.
-   * Only counters take additions, and they take nothing else.
+   * Checks the value that {@code SET} gives a column of a multi-master table with the policy {@code
+   * merge}. A counter can only be added to, as in {@code n = n + 1}. Other columns refuse such an
+   * addition: if two regions both raised 5 to 6, nothing would record that one addition is lost. In
+   * all other tables, the value is returned as it is.
    */
   Scalar mergeable(int position, Scalar value) {
     TableSpec spec = table().spec();

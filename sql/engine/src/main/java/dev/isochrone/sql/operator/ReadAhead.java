@@ -15,14 +15,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the outer rows of a join or subquery in batches, and shows each batch to the node that will
- * run for each of these rows. That node can then fetch all their partners at once, which turns many
- * small requests into few. Afterwards this node returns the batch's rows unchanged.
+ * An operator of a plan that reads the outer rows of a join or subquery in batches, and shows each
+ * batch to the operator that will run for each of these rows. That operator can then fetch all
+ * their partners at once, which turns many small requests into few. Afterwards this operator
+ * returns the batch's rows unchanged.
+ *
+ * <p>A {@code Node} is such an operator, not a server, and a {@code Stage} is a node with one
+ * input. Nodes pass no rows to each other: a cursor puts the values of its current row into the
+ * slots of the {@code Execution}.
+ *
+ * <p>Two kinds of node gain by batches. A {@code KeyLookup} finds partners by a key or index. A
+ * {@code Probe} is the hash table of a hash join.
  *
  * @param inner a join's right side or a subquery, whose first leaf is a {@link Prefetcher}
  * @param guards the inner node runs only for the rows that meet these conditions
  */
 public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements Stage {
+  /** Each batch may have so many times the rows of the one before. */
   private static final int GROWTH = 8;
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
@@ -93,7 +102,9 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     private final Prefetcher prefetcher = (Prefetcher) prefetcher();
     private final List<ValueSlot> slots = input.outputs();
     private final Cursor source;
+    /** The rows of the present batch, as copies of their slots. */
     private final List<@Nullable Object[]> batch = new ArrayList<>();
+    /** Loads the rows of the batch back into the slots, one after the other. */
     private Cursor replay = () -> false;
 
     /** The size of the next batch; 0 once the prefetcher wants no more. */
@@ -126,7 +137,10 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
               && !memory.isFull());
     }
 
-    /** Whether the current row passes the guards. A row for which they fail is not prefetched. */
+    /**
+     * Whether the current row passes the guards. If its values make a guard raise an error, such as
+     * a failed cast, the row is merely not prefetched. Other errors are thrown.
+     */
     private boolean meetsGuards() {
       try {
         return run.holds(guards);

@@ -20,12 +20,15 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Orders the inputs of inner joins greedily by rules, without estimates of their sizes.
+ * Orders the inputs of inner joins greedily by rules, without estimates of their sizes. An input is
+ * a plan node, and each of its output columns is a <i>slot</i>. An input or condition <i>needs</i>
+ * the slots that it reads, so it can't come before the inputs that fill them.
  *
- * <p>Each step takes an input with the lowest <b>penalty</b>. Penalties are for loops and cross
- * products ({@link JoinLink}), for asking all homes without need, and for multiplying rows ({@link
- * JoinWidth}). Of these inputs, it takes the one that the rows so far narrow most. Among equals, it
- * prefers the one that the other inputs could narrow least, and then the written order.
+ * <p>Each step takes an input with the lowest <b>penalty</b>. Penalties are for nested loops and
+ * cross products ({@link JoinLink}), for asking all home regions in a join about rows of known
+ * homes, and for multiplying rows without need ({@link JoinWidth}). Of these inputs, it takes the
+ * one that the rows so far narrow most. Among equals, it prefers the one that the other inputs
+ * could narrow least, and then the written order.
  *
  * <p>An instance builds one order, and is then used up.
  */
@@ -33,7 +36,12 @@ final class JoinOrder {
   /** How many inputs it tries as the first one. */
   private static final int STARTS_MAX = 8;
 
-  /** An input, and the conditions that can be tested once it is joined. */
+  /**
+   * An input, and the conditions that can be tested once it is joined.
+   *
+   * @param isByKey whether these conditions fix a key of the input, or the leading columns of an
+   * index
+   */
   record Step(Node input, List<Scalar> conditions, boolean isByKey) {}
 
   private record Input(Node node, Set<ValueSlot> outputs, Set<ValueSlot> needs) {}
@@ -54,6 +62,7 @@ final class JoinOrder {
    * Whether the inputs so far certainly have at most one row, so that any input may follow them.
    */
   private boolean isOneRow = true;
+  /** The sum of the penalties of the steps so far. */
   private int penalty;
   private JoinWidth width = JoinWidth.UNKNOWN;
 
@@ -195,6 +204,10 @@ final class JoinOrder {
         .toList();
   }
 
+  /**
+   * How far these conditions narrow an input. The scale ascends from {@code ALL} rows over filters
+   * and index prefixes to the single row of a {@code KEY}.
+   */
   private Reach reach(Node node, List<Condition> usable) {
     if (node instanceof Join outer) {
       return reach(outer.left(), usable);

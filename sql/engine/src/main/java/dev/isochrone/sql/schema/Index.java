@@ -27,13 +27,20 @@ import org.jspecify.annotations.Nullable;
  * An index of a table, as readers and writers use it. Equal only to itself. It is stored in one of
  * three ways:
  * <ul>
- * <li>It is the <b>stored key</b> of the table, and needs nothing else ({@code isKey}).
+ * <li>It is the <b>stored key</b> of the table, the key under which the rows themselves are stored,
+ * and needs nothing else ({@code isKey}).
  * <li>It has a hidden table of <b>entries</b>, which writers maintain ({@link #hasEntries}).
  * <li>In a multi-master table, each replica derives it from its own rows ({@link CopyIndex}).
  * </ul>
  *
- * <p>With a locality, entries keep a value unique only within one home. So a unique index can have
- * a second {@code Index} object for its {@code claims}, which are in the same hidden table.
+ * <p>With a locality, the stored key of a row begins with its home, and the row's entries are in
+ * that home too. So entries keep a value unique only within one home, and a unique index can have a
+ * second {@code Index} object for its {@code claims}. These are in the same hidden table, but in
+ * the home that is the arbiter of their values.
+ *
+ * <p>An index whose definition has no {@code storedShape} has entries of the <b>first format</b>,
+ * which is older and can express less. A row is an array of the table's column values, followed by
+ * its stored key.
  */
 public final class Index implements Relation {
   /** All kinds but {@code PLAIN} are unique. */
@@ -57,7 +64,9 @@ public final class Index implements Relation {
    */
   public record KeyPart(int column, Type type, boolean isDescending, boolean areNullsFirst) {}
 
-  /** The only key in the entries of an inverted index. */
+  /**
+   * The only key in the entries of an inverted index, which has one entry for each token of a row.
+   */
   private static final List<KeyPart> TOKEN =
       List.of(new KeyPart(-1, Types.BYTEA, /* isDescending= */ false, /* areNullsFirst= */ false));
 
@@ -240,6 +249,7 @@ public final class Index implements Relation {
     return isPlain;
   }
 
+  /** Whether a row has one entry for each of its tokens, as in PostgreSQL's GIN. */
   public boolean isInverted() {
     return shape.method().isInverted();
   }
@@ -274,7 +284,10 @@ public final class Index implements Relation {
     return kind().isConstraint();
   }
 
-  /** Whether a transaction may have duplicates for a while; see {@link EntryCodec#provisional}. */
+  /**
+   * Whether a transaction may have duplicates until the deferred check; see {@link
+   * EntryCodec#provisional}.
+   */
   public boolean isDeferrable() {
     return definition.deferral().isDeferrable();
   }

@@ -26,18 +26,21 @@ import java.util.stream.Stream;
  *
  * @param id a random number by which other definitions refer to this one. Unlike the table's id and
  * name, it survives loads, restores and renames. It is 0 if no definition is stored
- * @param storedName the name of the table for which the definition was written
+ * @param storedName the name of the table for which the definition was written. It differs from the
+ * table's present name if a restore has stored a copy under another name
  * @param name the SQL name, without its schema
  * @param comments by a number that is called their subject here: 0 for the object, a column's
- * number, or the negated number of a {@link Part}
+ * number, or the negated number of a {@link Part}, such as an index, constraint or trigger.
+ * Subjects from 65,536 on store other remarks in the same way
  * @param namedIds for each name in the texts of the body, the id of the object that it means; see
  * {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys and restrictive policies that the drops of other objects have
  * removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
- * @param collation the default of a database, or that under which a table was made; empty for C.
- * Its derivation is not {@code DEFAULT} if a restore or an undrop has brought it into a database
- * with another default
+ * @param collation the default of a database, or that under which a table was made; empty for C. It
+ * is marked as the default (its derivation is {@code DEFAULT}), unless a restore or an undrop has
+ * brought the table into a database with another default
+ * @param protection the object's owner and privileges
  */
 public record ObjectDefinition(
     long id,
@@ -52,7 +55,10 @@ public record ObjectDefinition(
     Protection protection) {
   private static final int UNLOGGED_SUBJECT = 1 << 16;
 
-  /** Added to a subject, it gives the subject of its {@link Hints}. */
+  /**
+   * Added to a subject, it gives the subject of its {@link Hints}: options of PostgreSQL such as
+   * {@code fillfactor}, which have no effect here.
+   */
   static final int HINT_SUBJECTS = 1 << 17;
 
   /** The subject of a comment on the row type of a table or view. */
@@ -358,7 +364,10 @@ public record ObjectDefinition(
                     || column.type().collation().isPresent());
   }
 
-  /** The lowest format level at which a cluster may store it. */
+  /**
+   * The lowest format level at which a cluster may store it. The first test that matches decides,
+   * so features of higher levels must be tested first.
+   */
   public int formatLevel() {
     if (shape().filter(TableDefinition::isInPartitioning).isPresent()) {
       return FormatFeature.PARTITIONED_TABLES.level();
@@ -420,6 +429,9 @@ public record ObjectDefinition(
                         || OperatorClasses.needsMoreExtensions(index.shape())));
   }
 
+  /**
+   * Whether the index has a key column whose type can be indexed only with {@code MORE_EXTENSIONS}.
+   */
   private boolean hasNewKeys(IndexShape shape) {
     return columns().stream()
         .filter(column -> shape.plainKeys().contains(column.number()))

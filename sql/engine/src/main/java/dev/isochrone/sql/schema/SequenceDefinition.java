@@ -11,7 +11,9 @@ import java.util.Optional;
 /**
  * The settings of a sequence. The rows of its stored table are <b>counters</b> of how far nodes
  * have reserved its values. A node reserves a <b>block</b> of values at a time. A <b>regional</b>
- * sequence has a counter in each home.
+ * sequence has a counter in each home. The integers go to its homes in turn, in <b>stripes</b> of
+ * 1,024: with two homes, the first has 0 to 1023, the second 1024 to 2047, and so on. A <b>step</b>
+ * is one increment, also if its value belongs to another home.
  *
  * <p>Each {@code RESTART} or {@code setval} begins a new <b>generation</b>. A <b>setback</b> is an
  * event that can lose the last writes of a counter, such as a failover or a restore. The counter
@@ -54,7 +56,10 @@ public record SequenceDefinition(
   /** The id of a table and the number of its column. The sequence is dropped with it. */
   public record Owner(long table, int column) {}
 
-  /** The names and the anchor are those of a {@link Locality}. */
+  /**
+   * The homes of a regional sequence, as in a {@link Locality}. The anchor is the home that regions
+   * without a home of their own use.
+   */
   public record Homes(List<String> names, String anchor) {
     public Homes {
       names = List.copyOf(names);
@@ -124,6 +129,7 @@ public record SequenceDefinition(
         : Math.min(partSteps(), LEAD_VALUES_MAX * stripes());
   }
 
+  /** One thousandth of the steps between the sequence's two limits. */
   private long partSteps() {
     return stepsAfter(increment > 0 ? min : max) / PARTS_MIN;
   }

@@ -30,8 +30,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the statements of a session, and keeps those that it prepares. The unnamed one has the name
- * "".
+ * Plans the statements of a session, and keeps those that it prepares. The unnamed statement of
+ * PostgreSQL's protocol has the name "".
+ *
+ * <p>A plan depends on its <b>basis</b>: the schema, the roles, and settings such as the search
+ * path. A statement is planned again when its basis has changed.
+ *
+ * <p>A client's request can run again after a conflict. So each request ends with {@code
+ * endRequest}, and {@code undoRequest} takes back what it has added or removed before it runs
+ * again.
  */
 final class PreparedStatements {
   static final int COUNT_MAX = 10_000;
@@ -110,13 +117,17 @@ final class PreparedStatements {
     return Parser.split(text, context.schema().database().name()).get(0);
   }
 
-  /** Plans a statement again if its basis has changed, or its samples have expired. */
+  /**
+   * Plans a statement again if its basis has changed, or if the samples of rows on which the
+   * planner has based its estimates have expired.
+   */
   void refresh(Prepared prepared) {
     Prepared.Basis basis = basis();
     if (!prepared.isCurrent(basis)) {
       List<Type> types = newestOf(prepared.parameterTypes());
-      // Parses the original text again if its literals were parameters, so that each literal takes
-      // the type that its column has now.
+      // A statement can share the plan of a text that differs only in its literals. That plan has
+      // parameters in their place. Then the original text is parsed again, so that each literal
+      // takes the type that its column has now.
       Optional<Parsed> parsed =
           prepared.hasLiterals() ? Optional.of(parse(prepared.text())) : prepared.findParsed();
       prepared.replace(parsed, plan(parsed.map(Parsed::statement).orElse(null), types), basis);
@@ -206,6 +217,10 @@ final class PreparedStatements {
     return planCommand(statement, types, /* returnsRows= */ true);
   }
 
+  /**
+   * Plans a query or write. The plan lists the table locks that planning has asked for, and it
+   * expires if planning has used samples of rows.
+   */
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
     context.engine().activity().onPlan();
     long sampleUses = context.sampleUses();
@@ -256,6 +271,10 @@ final class PreparedStatements {
     }
   }
 
+  /**
+   * Returns a kept statement. If the collector has dropped its plan, it is planned again, and must
+   * still have the result columns that the client knows.
+   */
   Prepared get(String name) {
     requireKnown(name);
     Kept kept = Objects.requireNonNull(byName.get(name));

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves a tenant to the region of its users, with the {@code UPDATE} of its home column that an
- * operator would send.
+ * Moves a tenant to the region that writes it most, for a table whose rows follow their users. It
+ * sends the same {@code UPDATE} of the tenant's home column as an operator would. The statement
+ * also names the present home, so it changes nothing if the tenant has moved meanwhile.
  */
 public record TenantMove(Tenant tenant, Region to) {
   /**

@@ -24,10 +24,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statement that an {@link SqlTransaction} is running. It pairs a {@link StoreStatement} with
- * the same state for the rows in the {@code Workspace}: which writes the statement's reads see, and
- * what a further attempt after a conflict undoes. As in the store, statements that follow each
- * other share one object, and a nested statement has its own.
+ * The statement that an {@link SqlTransaction} is running.
+ *
+ * <p>A transaction has its rows in two places: most are in the store's transaction, and those of
+ * closed, new and temporary tables are in its {@code Workspace} on this node. A {@link
+ * StoreStatement} keeps a statement's state for the store. This class pairs it with the same state
+ * for the workspace: which writes the statement's reads see, and what a further <b>attempt</b>
+ * after a conflict undoes. A <b>mark</b> of the workspace is a point in the sequence of its writes.
+ *
+ * <p>A transaction <b>closes</b> a table to keep all other writers out, for example when a
+ * statement turns out to be large. The snapshot of that statement is older than the closing, and
+ * may lack the newest rows, so the statement runs again if it can.
+ *
+ * <p>As in the store, statements that follow each other share one object, and a nested statement
+ * has its own.
  */
 public final class RunningStatement {
   /** What the attempts of a statement share, also with the statements within it. */
@@ -82,7 +92,7 @@ public final class RunningStatement {
     this.attempts = outer == null ? null : outer.attempts;
   }
 
-  /** See {@link StoreStatement#renew}. */
+  /** Begins the next statement or attempt. With READ COMMITTED, it gets a new snapshot. */
   public void renew() {
     prefetched.clear();
     startMark = workspace.markRows();
@@ -95,7 +105,13 @@ public final class RunningStatement {
     boolean _ = announce(reads, () -> true);
   }
 
-  /** See {@link Snapshot#announce}. */
+  /**
+   * Names the rows that the statement will read, so that its snapshot gets a moment that suits them
+   * all. Call it before the first read. Tables whose rows are all in the workspace are left out.
+   *
+   * @param isSuitable tests the chosen moment; its result is returned. See {@link
+   * Snapshot#announce}
+   */
   public boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable) {
     Map<TableSpec, List<ScanRange>> inStore = new LinkedHashMap<>();
     reads.forEach((table, ranges) -> {
@@ -111,7 +127,10 @@ public final class RunningStatement {
     isWriting |= !Temporary.has(table);
   }
 
-  /** See {@link StoreStatement#hideWrites}. */
+  /**
+   * Runs work whose plain reads don't see what it writes, so that {@code INSERT INTO t SELECT *
+   * FROM t} does not read its own rows.
+   */
   public <T> T hideWrites(Supplier<T> work) {
     OptionalLong before = hiddenAfter;
     hiddenAfter = OptionalLong.of(workspace.markRows());
@@ -122,12 +141,12 @@ public final class RunningStatement {
     }
   }
 
-  /** See {@link StoreStatement#readKeysOnly}. */
+  /** Runs gets that only need the keys of their rows, so that updates of these are no conflict. */
   public <T> T readKeysOnly(Supplier<T> gets) {
     return stored.readKeysOnly(gets);
   }
 
-  /** See {@link StoreStatement#beginAttempts}. */
+  /** Lets {@code repeat} return to this point, until {@code endAttempts}. */
   public void beginAttempts() {
     attempts = new Attempts(transaction.mark());
     stored.beginAttempts();
@@ -156,7 +175,7 @@ public final class RunningStatement {
 
   /**
    * Throws a conflict that runs the statement again, if a table was closed after its snapshot and
-   * it can be repeated. The next attempt then has {@link UsedTable#readsNewest}.
+   * it can be repeated. The next attempt then sees the newest rows ({@link UsedTable#readsNewest}).
    */
   public void repeatIfOutdated(TableSpec table) {
     if (predatesClosing && canRepeat(table)) {
@@ -206,7 +225,10 @@ public final class RunningStatement {
     return startMark;
   }
 
-  /** A read with this guard sees the workspace's writes up to this mark. */
+  /**
+   * The mark up to which a read sees the workspace's writes. Only plain reads ({@code Guard.NONE}),
+   * which neither lock nor validate, have writes hidden from them.
+   */
   long markFor(Guard guard) {
     return guard == Guard.NONE && hidesWrites() ? hiddenAfter.getAsLong() : workspace.markRows();
   }

@@ -7,33 +7,37 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Where a transaction may have <b>strays</b>: rows that are not in the home of their parent.
+ * Where a transaction may have <b>strays</b>: rows that are not in the home of their parent. In a
+ * table with {@code home_of}, each row belongs in the home of the row that its foreign key refers
+ * to, but a transaction can separate the two for a while. Immutable.
  *
  * <p>Readers and unique indexes look for the children of a row only in that row's home. These rules
  * make that safe:
  *
  * <ol>
- *   <li>A table with {@code Reference.ofHomes} has no committed strays. Any other table is searched
- *       in all homes, and the validation of its key moves the strays to their parents.
- *   <li>If a transaction separates a child from its parent, both their homes are in {@link #homes}.
- *       A search of one of these homes then includes the others.
- *   <li>{@code ChildMoves} takes each such child to its parent before the commit.
+ * <li>A table has no committed strays if that foreign key is valid, and is the only one of its
+ * column that leads to rows with homes ({@code Reference.ofHomes}). Any other table is searched in
+ * all homes, and the validation of its key moves the strays to their parents.
+ * <li>If a transaction separates a child from its parent, both their homes are in {@link #homes}. A
+ * search of one of these homes then includes the others.
+ * <li>{@code ChildMoves} takes each such child to its parent before the commit.
  * </ol>
  *
  * <p>For example, a statement gives a project in eu-west to a team in us-east. Its triggers search
  * both homes for the project's files, and the files move when the statement ends. The transaction
  * has written to both homes, so the wider search needs no further region.
  *
- * @param homes the homes in which it has moved a row, removed a parent or written a child without a
- *     parent, and those in which it has added a parent afterwards
- * @param awaited the missing parents of its children. Under a deferred key, another transaction can
- *     commit such a parent in any home
+ * @param homes the homes in which the transaction has moved a row, removed a parent or written a
+ * child without a parent, and those in which it has added a parent afterwards
+ * @param awaited the missing parents of the children that it has written. Under a deferred foreign
+ * key, another transaction can commit such a parent in any home
  */
 public record Strays(Set<String> homes, Set<Parent> awaited) {
   public static final Strays NONE = new Strays(Set.of(), Set.of());
 
   /**
-   * With so many missing parents, the transaction stops tracking them, and awaits all to its end.
+   * Once so many parents are missing, {@code awaited} no longer changes. So the transaction counts
+   * as lacking a parent until it ends.
    */
   private static final int AWAITED_MAX = 128;
 

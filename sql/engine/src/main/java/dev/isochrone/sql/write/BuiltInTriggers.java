@@ -37,6 +37,14 @@ public final class BuiltInTriggers {
             OIDS.containsKey(own) && name.schema().orElse("pg_catalog").equals("pg_catalog"));
   }
 
+  /**
+   * Returns the code of a trigger that calls one of these functions. That code returns the row to
+   * write, or null to skip the write.
+   *
+   * <p>{@code SUPPRESS} skips an update that changes nothing. The other two functions fill a {@code
+   * tsvector} column. Their arguments are that column, a text search configuration (for {@code
+   * BY_COLUMN}, the column that has it), and the text columns.
+   */
   static BoundTrigger.Body bind(
       Library library, Context context, Table table, String name, TriggerShape shape) {
     List<String> arguments = shape.arguments();

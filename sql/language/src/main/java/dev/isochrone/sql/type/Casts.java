@@ -25,7 +25,8 @@ public final class Casts {
     Type to = target.base();
     if (from.equals(to)) {
       return Optional.of(Cast.RELABEL);
-    // The target is a true array. The vectors have elements too, but also array types of their own.
+    // The target is an ordinary array. Vector types such as int2vector have elements too, but
+    // unlike arrays they have array types of their own.
     } else if (to.element().isPresent() && to.arrayOid() == 0) {
       return toArray(from, to, use);
     } else if (from.isRow() && to.is(Types.RECORD)) {
@@ -40,8 +41,9 @@ public final class Casts {
   }
 
   /**
-   * Returns a cast that keeps the value. Plans ignore {@code RELABEL}, so the cast is a separate
-   * object if the types have different equality, as {@code citext} and {@code text} do.
+   * Returns a cast that keeps the value unchanged. That is normally the constant {@code RELABEL},
+   * which plans ignore. If the types have different equality, as {@code citext} and {@code text}
+   * do, plans must not ignore the cast, so it is a separate object.
    */
   public static Cast relabel(Type from, Type to) {
     return from.equatesLike(to) ? Cast.RELABEL : (value, environment) -> value;

@@ -7,7 +7,11 @@ import dev.isochrone.sql.type.TsQuery.Operator;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The type {@code tsquery}. Its binary form lists its {@link TsQuery#nodes}. */
+/**
+ * The type {@code tsquery}. Its binary form is the number of its {@link TsQuery#nodes}, and then
+ * the nodes in prefix order, with the right operand before the left one. A node begins with two
+ * bytes: {@code OPERAND} and the lexeme's weights, or {@code OPERATOR} and the operator's code.
+ */
 final class TsQueryCodec implements Codec<TsQuery> {
   private static final int OPERAND = 1;
   private static final int OPERATOR = 2;

@@ -30,7 +30,10 @@ final class MessageReader {
   /** Larger messages take their bytes from the server's budget. */
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
-  /** The limits of a request that can be repeated, unless it is a single message. */
+  /**
+   * A request that exceeds one of these two limits can't be repeated. The last message that was
+   * read does not count, so a request of a single message always can.
+   */
   private static final int KEPT_BYTES_MAX = 1 << 20;
 
   private static final int KEPT_MESSAGES_MAX = 4_096;

@@ -130,8 +130,8 @@ public record ClusterView(
 
   /**
    * A shorter status. Of the partitions that send changes to a replica, it lists only the slowest
-   * of each region, and those whose freeze is withheld until their disks are verified. It has the
-   * row counts of only the given tables.
+   * of each region, and those whose freeze does not count yet, because they have restarted and may
+   * be on older disks. It has the row counts of only the given tables.
    */
   public NodeStatus briefStatus(Set<Integer> countedTables) {
     return status(replica -> true, /* isBrief= */ true, countedTables::contains);
@@ -268,6 +268,7 @@ public record ClusterView(
             : Optional.empty());
   }
 
+  /** Says why this node is fenced and may serve no writes, for example without its region lease. */
   private Optional<Refusal> checkFence() {
     return localNode.fence().check(gateway.directory().overrides().versions().current());
   }

@@ -19,11 +19,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Counts the writes that a partition of an heir has, but that a failover would revert, because they
- * are later than its cut. Reads the disk.
+ * For the preview of a failover, counts the writes that a partition of an heir has received, but
+ * would revert, because they are later than the cut. The preview counts the writes that the heir
+ * has not received elsewhere, in the failed region. Reads the disk.
  *
  * @param failed the region of the query's cut
- * @param limit the count ends then, and is incomplete
+ * @param limit the count stops when this expires, and is then incomplete
  */
 public record RevertedCounter(
     Directory directory,
@@ -80,8 +81,9 @@ public record RevertedCounter(
   }
 
   /**
-   * The sum of this partition's positions in the failed region's outboxes. If it differs from the
-   * sum in the query, some writes may be counted both as reverted and as unreceived.
+   * The sum of this partition's positions in the failed region's outboxes. The query has the sum
+   * beyond which the preview counts writes as unreceived. If the two differ, some writes may be
+   * counted both as reverted and as unreceived.
    */
   private long applied() {
     return replica.metadata().parts().cursors().entrySet().stream()

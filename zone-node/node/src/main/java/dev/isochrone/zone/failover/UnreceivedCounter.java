@@ -65,7 +65,7 @@ public final class UnreceivedCounter {
         replica.metadata().lineage().loss().isEmpty() && !replica.mayLackOwnWrites();
     for (UnreceivedQuery.Heir heir : heirs) {
       isComplete &= counter.add(heir);
-      // The position of an heir that gets a copy of all rows says nothing about what it lacks.
+      // An heir that is still getting a copy of all rows lacks more than its position says.
       isComplete &=
           directory
               .region(heir.region())

@@ -56,11 +56,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Answers the requests of feeds, without keeping state between them.
+ * Answers the requests of feeds, without keeping state between them. Each page comes with a
+ * <b>token</b>, which says how far the consumer has read, and which the consumer sends with its
+ * next request.
  *
  * <p>A request runs in <b>rounds</b>. A round asks one replica of each partition for its {@link
- * FeedPart}, and merges the parts into a page. If the page has no change, another round follows
- * after a short pause, until the request's time to wait is over.
+ * FeedPart}, which has its next changes, and merges the parts into a page. A change is <b>due</b>
+ * only once all partitions have reported up to its time; until then it is <b>held</b> back. If the
+ * page has no change, another round follows after a short pause, until the request's time to wait
+ * is over.
  *
  * <p>A truncation, load or rewrite replaces a table by a successor under the same name. A token of
  * the old table first gets that table's last changes ({@link ReplacedTable}). The feed then ends,
@@ -225,6 +229,8 @@ public record Feeds(
                   request.header().routedBy(),
                   /* isAsStored= */ !follows)
               .orThrow();
+      // A table is sealed during the last step of a load or staged commit. Other nodes may then
+      // know already that it has taken effect.
       if (follows && named.isSealed()) {
         throw FeedRows.SEALED.asException(); // No page may pass the time that a load will get.
       }
@@ -266,6 +272,10 @@ public record Feeds(
     return start instanceof FeedStart.Moment at ? Optional.of(at.moment()) : Optional.empty();
   }
 
+  /**
+   * Ends a round in a replaced table whose feed continues in the successor {@code next}. If that
+   * moves the token on to the replacement, the round is the request's last.
+   */
   private static Outcome<Round> leadTo(TableSpec next, FeedRows rows, FeedStart start, Round read) {
     try {
       FeedPage page = ReplacedTable.leadTo(next, rows, start, read.page);
@@ -383,6 +393,15 @@ public record Feeds(
     });
   }
 
+  /**
+   * Merges the parts of all partitions into a page, and advances the token.
+   *
+   * <p>A staged commit can take minutes to write its patch, but the feed shows the whole patch at
+   * the time when it takes effect. For that it may read the same span of time in two <b>passes</b>,
+   * first without the patch and then only the patch. {@code patches} selects the changes of the
+   * token's pass, and corrects their times. A page is <b>resolved</b> if the consumer then has
+   * exactly the changes up to its time, and so only whole transactions.
+   */
   private Round merge(
       FeedRequest request,
       FeedRows rows,

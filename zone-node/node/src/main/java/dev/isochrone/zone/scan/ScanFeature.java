@@ -4,9 +4,12 @@ import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeTasks;
 
 /**
- * The upkeep of open scans.
+ * Hooks a node's open scans into the node's life cycle. At each tick it ends the scans that are too
+ * old or keep too much memory. When the node stops, it ends all scans, because a store can't close
+ * while they read from it.
  *
- * @param limitMemory ends the scans that keep too much memory, and gives the rest to the replicas
+ * @param limitMemory ends the oldest scans if together they keep too many flushed memtables in
+ * memory, and divides the remaining memory among the replicas
  */
 public record ScanFeature(ScanManager scans, Runnable limitMemory) implements NodeFeature {
   @Override

@@ -7,11 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Requires that enough peer regions have applied the outbox up to a sequence.
+ * A condition on other regions for which a caller waits, for example before it acknowledges a write
+ * with a write concern. Enough peers must have applied the partition's outbox up to a sequence.
+ * They can also be required to have resolved a time, which is their promise that no failover to
+ * them reverts this region's versions up to that time.
  *
  * @param peers the regions that count
- * @param required the number of them that must have applied it
- * @param resolved they must also have promised that no failover reverts versions up to this time
+ * @param required the number of them that must meet the condition
+ * @param sequence the position in the outbox; 0 if only the promise matters
+ * @param resolved the time that they must have promised; MIN if no promise is needed
  */
 public record PeerQuorum(List<Origin> peers, int required, long sequence, HlcTimestamp resolved) {
   public PeerQuorum(List<Origin> peers, int required, long sequence) {
@@ -40,8 +44,9 @@ public record PeerQuorum(List<Origin> peers, int required, long sequence, HlcTim
   }
 
   /**
-   * Whether a peer has applied everything up to the sequence. If it gets a copy of all rows, it has
-   * earlier changes only once the copy is complete.
+   * Whether a peer has applied everything up to the sequence. A peer that is new or far behind gets
+   * a copy of all rows instead of the earlier changes. It has a change from before that copy only
+   * once the copy is complete.
    */
   private boolean hasApplied(PeerProgress peer) {
     long needed =

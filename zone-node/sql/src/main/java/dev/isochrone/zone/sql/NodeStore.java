@@ -88,7 +88,12 @@ final class NodeStore implements Store {
   private final AtomicReference<SessionToken> seen;
 
   private final AtomicLong usedNanos;
+  /** The table and advisory locks of this caller. */
   private final OwnerLocks locks;
+  /**
+   * The region of the client's gateway. It is another region than this node's if the gateway has
+   * forwarded the statement here.
+   */
   private final Region userRegion;
 
   NodeStore(
@@ -246,6 +251,11 @@ final class NodeStore implements Store {
     return context.directory().regions().size() > 1 && isOn(FormatFeature.FORWARDED_STATEMENTS);
   }
 
+  /**
+   * Has a node of another region run a statement, at most once. If {@code home} is this region, it
+   * sends a query to the node that leads all its partitions. Returns empty if nothing was sent, and
+   * no bytes if the statement was refused without effect.
+   */
   @Override
   public Optional<Bytes> forward(
       Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
@@ -411,6 +421,10 @@ final class NodeStore implements Store {
     return new FeedRequest(context.newHeader(), table.name(), scope, start, 0, Duration.ZERO);
   }
 
+  /**
+   * A number that differs between clusters, and changes with each failover, which may take back
+   * rows that were read.
+   */
   @Override
   public int lineage() {
     HomeVersions versions = context.directory().overrides().versions();
@@ -426,6 +440,10 @@ final class NodeStore implements Store {
     return context.conflicts().apply(grants.caller(), waiter(checkCancelled));
   }
 
+  /**
+   * The events that can have lost the last writes of a sequence's counter, each by its home
+   * version: failovers, starts on older disks, and restores of the directory.
+   */
   @Override
   public Setbacks setbacks() {
     HomeVersions versions = context.directory().overrides().versions();

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <b>strong</b> transaction reads the present at the leaders. A <b>weak</b> one has a lower
  * read level, and only reads. A <b>plain request</b> is a get, scan or write outside any
- * transaction of the node.
+ * transaction of the node. A <b>fragment</b> is a part of a query's plan that runs at the
+ * partitions.
  *
  * <pre>
  *   transaction  table              object              reaches the rows by
@@ -67,6 +68,7 @@ final class NodeTransaction implements StoreTransaction {
   final StoreContext context;
   final TableGrants grants;
   final Waiter waiter;
+  /** Waits for the tables that loads and staged commits have closed. */
   final TableWaits closed;
   final PlainRows plain;
   final LocalCopies copies;
@@ -81,6 +83,10 @@ final class NodeTransaction implements StoreTransaction {
   private final OwnerLocks namedLocks;
   private final NodeNotifications notifications;
   private final Options options;
+  /**
+   * The connection's session token. Commits add their versions, so that later reads of copies
+   * include them.
+   */
   private final AtomicReference<SessionToken> seen;
   private final LastResult<Directory, Boolean> hasNewTies =
       new LastResult<>(now -> HomeTies.haveChanged(begun().atBegin(), now));
@@ -202,8 +208,9 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   /**
-   * Whether a foreign key for {@code home_of} has become valid since the begin; see {@link
-   * HomeTies}.
+   * Whether a foreign key for {@code home_of} has become valid since the begin. With such a key, a
+   * query looks for children only in their parent's home, which is wrong for a snapshot from before
+   * the validation; see {@link HomeTies}.
    */
   boolean hasNewTies() {
     Directory now = context.directory();
@@ -260,6 +267,10 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
+  /**
+   * Locks the keys that are about to be inserted, and those of their parents, in one request. That
+   * only saves the statement its later requests for these locks.
+   */
   @Override
   public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
     if (Iterables.all(Sets.union(fresh.keySet(), parents.keySet()), this::canLockAhead)) {
@@ -359,6 +370,10 @@ final class NodeTransaction implements StoreTransaction {
     return begun == null || !isHeld || begun.transaction().isOpen();
   }
 
+  /**
+   * Fails where a commit would, because something that the transaction has read has changed, but
+   * commits nothing.
+   */
   @Override
   public void validate() {
     if (plain.hasWrites()) {
@@ -374,7 +389,8 @@ final class NodeTransaction implements StoreTransaction {
 
   /**
    * Waits until the standbys have what the transaction has read, so that no failover takes it back.
-   * That is needed if its writes don't pass the commit of the node's transaction.
+   * The commit of the node's transaction does that itself. So this is needed if the writes take
+   * another way: a plain write, or a staged commit.
    */
   private void awaitStandbys() {
     if (begun != null || statement.hasRead()) {
@@ -402,6 +418,11 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
+  /**
+   * Commits the node's transaction. {@code commitOnce} makes a single attempt. {@code commit}
+   * repairs some conflicts by reading again, which needs READ COMMITTED. {@code commitSnapshot}
+   * only repeats an attempt that DDL has overtaken.
+   */
   private Transaction.Committed tryCommit() {
     NodeLocks locks = begun().locks();
     if (!hasLockModes || isJoined) {

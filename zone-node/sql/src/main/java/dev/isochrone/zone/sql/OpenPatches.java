@@ -33,11 +33,13 @@ import java.util.stream.Stream;
  * thread-safe.
  *
  * <p>The table of such a patch stays open: other transactions may write the rows that are not
- * locked. Closing the table drops the patch, so the commit closes all tables through this class.
+ * locked. A table can also be closed to all other writers instead, which takes a fence. That drops
+ * its patch, so the commit closes all tables through this class.
  */
 final class OpenPatches {
   private final StoreContext context;
   private final Waiter waiter;
+  /** Creates the hidden tables of patches, and leaves their tables open. */
   private final Function<List<DirectoryChanges.Hidden>, List<TableSpec>> create;
   private final Function<List<TableSpec>, HlcTimestamp> closeAndFence;
 
@@ -45,9 +47,10 @@ final class OpenPatches {
   private final Map<Integer, PatchTable> patches = new HashMap<>();
 
   private final Set<Integer> closedIds = new HashSet<>();
+  /** The open tables whose patches get the transaction's writes. They can't be closed any more. */
   private final Set<Integer> uploadedIds = new HashSet<>();
 
-  /** See {@link StagedCommit#closeWith}. */
+  /** For each table of parents, the ids of the tables of children to close with it. */
   private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
 
   /**
@@ -105,7 +108,10 @@ final class OpenPatches {
     tables.forEach(table -> closedIds.remove(table.id()));
   }
 
-  /** See {@link StagedCommit#closeWith}. */
+  /**
+   * Closes a table of children if their parents' table is closed, now or later. Only a stored lock
+   * keeps others from adding a child to a removed parent; a closed table does not.
+   */
   void closeWith(TableSpec parents, TableSpec children) {
     childrenOf.put(parents.id(), children.id());
     if (closedIds.contains(parents.id()) && !closedIds.contains(children.id())) {
@@ -113,7 +119,13 @@ final class OpenPatches {
     }
   }
 
-  /** See {@link StagedCommit#storeLocks}. */
+  /**
+   * Stores row locks as rows of the patches of their tables, and first creates the missing patches.
+   * Closed tables need no locks.
+   *
+   * @param locks the locked keys by table. An empty key stands for a lock that can't be stored, so
+   * its table is closed instead
+   */
   void storeLocks(
       Bytes transaction,
       Map<TableSpec, List<Optional<Key>>> locks,
@@ -150,7 +162,10 @@ final class OpenPatches {
                 Iterators.transform(keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow()))));
   }
 
-  /** Once locks are stored, the other patched tables stay open, too. */
+  /**
+   * Call it before the transaction's writes are uploaded to the patches of these tables. Once locks
+   * are stored, these tables stay open, too, so this creates their patches.
+   */
   void beforeUpload(List<TableSpec> patched) {
     if (!holder.isEmpty()) {
       add(patched);
@@ -159,8 +174,9 @@ final class OpenPatches {
   }
 
   /**
-   * Gives the open ones of these tables a patch, and returns when all writers know it. A table with
-   * single moved keys is closed instead, because their locks would not move.
+   * Gives a patch to those of these tables that are open and have none, and returns when all
+   * writers know it. A table in which single keys have been moved to other homes is closed instead,
+   * because the locks of these keys would not be in the same homes as their rows.
    */
   private void add(Collection<TableSpec> tables) {
     List<TableSpec> added =

@@ -23,11 +23,20 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A table that is not transactional. It has no locks, and {@link PlainRows} keeps its rows for a
- * single write at the commit.
+ * A table that is not transactional, as a transaction of SQL uses it. It is read by plain gets and
+ * scans, outside any transaction of the node. It has no locks, so only a transaction of a single
+ * statement may write it. {@link PlainRows} collects the rows for a single write at the commit,
+ * whose conditions are the versions that were read.
+ *
+ * <p>Each read has a {@code Guard}, which says what must protect it from other writers. {@code
+ * NONE} asks for nothing, and {@code CLOSED} says that the transaction has closed the table to
+ * other writers. A get with any other guard, such as a lock, counts as a read for that write.
  */
 sealed class PlainTable extends NodeTable {
-  /** Any table in a weak transaction, which only reads, and at its own level. */
+  /**
+   * Any table in a weak transaction: a transaction whose read level is below strong. It only reads,
+   * and uses its own level instead of the table's default.
+   */
   static final class LocalCopy extends PlainTable {
     LocalCopy(NodeTransaction owner, TableSpec table) {
       super(owner, table);
@@ -38,6 +47,7 @@ sealed class PlainTable extends NodeTable {
       return Optional.of(level());
     }
 
+    /** Whether a part of a query's plan may run at the partitions of this table. */
     @Override
     public boolean canCompute() {
       return owner.copies.canCompute(table) && table.attributes().isTransactional();

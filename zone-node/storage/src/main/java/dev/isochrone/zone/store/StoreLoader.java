@@ -20,11 +20,11 @@ public final class StoreLoader {
   private StoreLoader() {}
 
   /**
-   * Reads the engine's metadata. If an install was interrupted, this first removes its partial
-   * content.
+   * Reads the engine's metadata. An <b>install</b> replaces the store's content with the state of
+   * another replica. If one was interrupted, this empties the store and returns empty metadata.
    *
    * @throws StoreException if the metadata is damaged or newer than this release, or if the outbox
-   *     does not begin and end where the metadata says
+   * does not begin and end where the metadata says
    */
   public static PartitionMetadata loadMetadata(KvEngine engine) {
     try (KvSnapshot snapshot = engine.snapshot()) {
@@ -38,7 +38,10 @@ public final class StoreLoader {
     return PartitionMetadata.EMPTY;
   }
 
-  /** Checks the ends of the outbox. The changes between them are checked when they are read. */
+  /**
+   * Checks the ends of the outbox, which must have the changes after {@code trimmed} up to {@code
+   * last}. The changes between the ends are checked when they are read.
+   */
   private static void checkOutboxEnds(KvSnapshot snapshot, PartitionMetadata.OutboxMarks expected) {
     Optional<KvEntry> first = snapshot.firstAtOrAfter(ColumnFamily.OUTBOX, Bytes.EMPTY);
     boolean matches =

@@ -33,7 +33,14 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** {@code isochrone.v1.Encryption}: shows and changes the keys of this node's region. */
+/**
+ * Serves {@code isochrone.v1.Encryption}, which shows and changes the encryption keys of this
+ * node's region, and answers other nodes that ask which keys this node has.
+ *
+ * <p>The <b>primary</b> key is the one that encrypts new data. A rotation adds a key, and then
+ * activates it as the primary. The keys are stored <b>wrapped</b>, that is, encrypted by the
+ * operator's wrapping key.
+ */
 public final class EncryptionFeature implements NodeFeature {
   private final NodeParts node;
   private final KeyChanges changes;
@@ -135,8 +142,8 @@ public final class EncryptionFeature implements NodeFeature {
   }
 
   /**
-   * Tells another node which keys this node has. If the request has trial keys, this node tries
-   * them out for its answer.
+   * Tells another node which keys this node has. Before a change of keys, the request has the new
+   * keys as a trial, and the answer says whether this node can unwrap them.
    */
   private CompletableFuture<Outcome<KeyState>> describe(DescribeKeysRequest request)
       throws RefusedException {

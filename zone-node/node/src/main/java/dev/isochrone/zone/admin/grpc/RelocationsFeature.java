@@ -35,8 +35,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * {@code isochrone.v1.Relocations}: passes its calls on to the controllers, and tells them how far
- * this node has come with a relocation.
+ * Serves {@code isochrone.v1.Relocations} by passing its calls on to the controllers. It also
+ * answers the controllers when they ask how far this node has come with a relocation.
  *
  * @param relocatedSlots takes the home version at which a stage of the relocation began, and gives
  * the slots for which this node has finished that stage
@@ -54,7 +54,11 @@ public record RelocationsFeature(
     permissions.declareAll(RelocationsGrpc.getBeginMethod(), RelocationsFeature::demands);
   }
 
-  /** A relocation can take rows to any region, so a grant for its table is not enough. */
+  /**
+   * The permissions that a relocation needs, with the details that the audit log records. It can
+   * take rows to any region, so a grant for its table is not enough: it also needs {@code SCHEMA},
+   * which names no table here.
+   */
   private static List<Demand> demands(RowDemands rows, RelocateRequest request) {
     return List.of(
         Demand.toChange(

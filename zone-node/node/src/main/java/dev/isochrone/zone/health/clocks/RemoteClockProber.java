@@ -9,8 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Measures the clocks of other nodes every few seconds, and corrects this node's clock by them.
- * Answers arrive on any thread. Never blocks.
+ * Measures the clocks of other nodes every few seconds, and corrects this node's clock by them. A
+ * <b>round</b> asks the selected nodes, and ends with a comparison of their clocks with this
+ * node's. Answers arrive on any thread. Never blocks.
+ *
+ * <p>After a start, the node issues no timestamps until a comparison has <b>confirmed</b> its
+ * clock. Until then, rounds follow each other quickly, but each waits for the end of the one
+ * before.
  */
 public final class RemoteClockProber {
   /** The interval between rounds. */
@@ -52,7 +57,7 @@ public final class RemoteClockProber {
     return clock;
   }
 
-  /** Watches the regions that have missed a measurement. */
+  /** Tells which other regions this node can't reach. It watches those that miss a measurement. */
   public RegionWatch regions() {
     return regions;
   }

@@ -20,6 +20,9 @@ import java.util.OptionalLong;
  * Samples the reads and writes of single rows that this node serves from its replicas. A request
  * that it only forwards is counted by the node that serves it. Thread-safe; its memory is bounded
  * by three {@link Sampler}s and a cache.
+ *
+ * <p>A table can <b>follow its users</b>: the controllers then move its rows to the region that
+ * writes them most. They learn of those writes from the reports of {@code writers}.
  */
 public final class TrafficMeter {
   private static final int TENANTS_MAX = 10_000;
@@ -33,7 +36,10 @@ public final class TrafficMeter {
   private final Sampler<StoredKey> writes;
   private final Sampler<WriterCounts.Write> followed;
 
-  /** The keys of the reported tenants, by their tokens. */
+  /**
+   * The keys of the reported tenants, by their tokens. A report contains no keys, only hashes of
+   * them, the tokens. A request to move a tenant names its token, and this node looks the key up.
+   */
   private final Cache<Bytes, Key> tenants =
       Caffeine.newBuilder().maximumSize(TENANTS_MAX).executor(Runnable::run).build();
 

@@ -18,7 +18,14 @@ import io.grpc.ServerCallHandler;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Lets a call on the port for clients reach its service only if {@link Permissions} allow it. */
+/**
+ * Lets a call on the port for clients reach its service only if {@link Permissions} allow it.
+ *
+ * <p>An {@code Open} method needs no credentials. All others need an authenticated caller. If the
+ * permission depends on the request ({@code OfRequest}), a {@code GuardedCall} also checks the
+ * request before the service gets it, and audits it. A <b>rescue</b>, which is a call that helps a
+ * node with a failing disk, runs even if its audit record can't be written.
+ */
 public record AccessInterceptor(
     AccessControl control, Permissions permissions, Supplier<Directory> directory)
     implements CallGuard {

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The times that the partitions of one region have named to a snapshot when they were first asked.
- * Each time covers all writes that its partition had acknowledged by then, so a read at that time
- * or later misses none of them. Not thread-safe.
+ * Helps a transaction to find a snapshot that misses no acknowledged write. When the snapshot first
+ * uses a partition, that partition's leader names a time that covers all writes it has acknowledged
+ * by then, so a read at that time or later misses none of them. This class keeps these first times
+ * for one region, so that later reads need not ask again. Not thread-safe.
  *
  * <p>Leaders also name the slots for which they answer. Once all slots have an answer, the latest
  * time covers the whole region, however its partitions split or merge afterwards.
@@ -29,6 +30,9 @@ final class FirstTimes {
   /** Whether the answers so far cover all slots. */
   private boolean isComplete;
 
+  /**
+   * Notes the time of a leader's reply, which covers the partitions and slots in {@code confirmed}.
+   */
   void add(Confirmed confirmed, HlcTimestamp at) {
     if (!isComplete && !confirmed.partitions().isEmpty()) {
       confirmed.partitions().forEach(partition -> byPartition.putIfAbsent(partition, at));
@@ -64,7 +68,11 @@ final class FirstTimes {
     return isComplete && !latest.isAfter(at);
   }
 
-  /** The moment for a read at this time, which tells the leader whose writes it already covers. */
+  /**
+   * The moment for a read at this time. It also tells the leader whether the time is known to cover
+   * the acknowledged writes of the region, of the partition, or of neither. In the last case the
+   * leader must confirm that it leads, and raise the moment to its last write.
+   */
   Call.Moment moment(int partition, HlcTimestamp at) {
     if (areUpTo(at)) {
       return new Call.Moment(at, Covers.REGION);

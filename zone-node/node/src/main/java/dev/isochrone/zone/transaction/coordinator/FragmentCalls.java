@@ -76,12 +76,23 @@ public final class FragmentCalls {
     return reads.isWorthRepeating(refusal);
   }
 
-  /** The time at which to read these partitions. */
+  /**
+   * The time at which to read these partitions. If there are several, it first asks their leaders
+   * for their times, so that no answer lies above the returned time.
+   */
   public Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
     return reads.survey(partitions, deadline);
   }
 
-  /** Sends pieces of one region to the leader of the first piece. */
+  /**
+   * Runs the fragment over some <b>pieces</b>, which are ranges of rows that it has yet to read.
+   * All pieces are in one region, and the call goes to the leader of the first. In this region,
+   * that node returns after one round, which is a page of several pieces. In another region, it
+   * runs rounds until their output is large, or seconds have passed.
+   *
+   * @param job what all calls of the fragment share
+   * @param fragment can be empty if the node has kept it from an earlier call
+   */
   public Step<Reply> send(
       Origin region,
       Call.Job job,
@@ -92,8 +103,8 @@ public final class FragmentCalls {
     OriginPartition first = new OriginPartition(region, pieces.get(0).partition());
     Call.Compute.Scope scope =
         calls().isLocal(region) ? Call.Compute.Scope.ROUND : Call.Compute.Scope.ROUNDS;
-    // Digests let the commit validate the ranges. Reads of copies, lookups in other tables and
-    // reads above the limit of rows get none.
+    // A digest is a hash of the rows that were read, with which the commit can validate the ranges.
+    // Reads of copies, lookups in other tables and reads above the limit of rows get none.
     boolean needsDigests =
         !job.readsCopies()
             && job.colocated().isEmpty()
@@ -106,7 +117,10 @@ public final class FragmentCalls {
     return trips.send(first, call, deadline);
   }
 
-  /** Whether another read has moved the snapshot beyond a reply, which is then worthless. */
+  /**
+   * Whether the view's snapshot has advanced beyond the time of a reply, which is then worthless.
+   * That happens when another read finds a newer version.
+   */
   public boolean isOutdated(Reply.Computed reply) {
     return reads.snapshot().isAfter(reply.at());
   }

@@ -26,6 +26,11 @@ import java.util.concurrent.ConcurrentMap;
  * read there. A failover must never keep the transaction's writes while it reverts what the
  * transaction has read. Not thread-safe.
  *
+ * <p>A failover reverts the failed region's versions after its cut, and the cut depends on what the
+ * region's standbys have received. So a read is safe once these standbys have its versions. The
+ * commit ensures that as follows, where a participant is a region in which the commit has
+ * participants:
+ *
  * <pre>
  *   it has read in a region that   the commit
  *   is its only participant        takes a later time, so a cut that keeps it keeps its reads
@@ -35,8 +40,8 @@ import java.util.concurrent.ConcurrentMap;
  * </pre>
  *
  * <p>For example, a transaction copies a new payment in us-east into a shipment in eu-west. It
- * commits once the standby of us-east has the payment. A commit that waives the standbys skips all
- * this.
+ * commits once the standby of us-east has the payment. A commit that waives the standbys, to be
+ * faster, skips all this.
  */
 final class ReadSources {
   private final Calls calls;
@@ -46,7 +51,7 @@ final class ReadSources {
   /** The home version before the transaction's first read. Only later cuts can revert its reads. */
   private int homeVersion;
 
-  /** By region, the time from which on its rows were as they were read. */
+  /** By region, the time of the latest change on which the reads there depend. */
   private final SortedMap<Origin, HlcTimestamp> times = new TreeMap<>();
 
   /**

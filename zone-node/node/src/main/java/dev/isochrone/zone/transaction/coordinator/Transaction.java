@@ -70,6 +70,11 @@ import org.jspecify.annotations.Nullable;
  * snapshot of its own; otherwise all views share the transaction's. A <b>statement</b> here is one
  * call, such as a get or a write, so a statement of SQL makes many.
  *
+ * <p>A snapshot can <b>move</b>. If a read finds a version that is newer than the snapshot, the
+ * snapshot advances to it, provided that the rows read so far are unchanged by then. Otherwise the
+ * read fails with a conflict. A snapshot is <b>pinned</b> in a region once it covers the times of
+ * all partitions there, so that reads in that region no longer move it.
+ *
  * <p>Start a statement when the one before has ended. Only {@link #rollBack} and the getters may be
  * called at any time. Nothing blocks; futures complete on any thread. A statement that is refused
  * for another reason than a conflict or deadlock has no effect, and the transaction stays open.
@@ -161,7 +166,8 @@ public final class Transaction {
     }
 
     /**
-     * Lets leaders serve its reads by their leases. A survey of several logs still asks majorities.
+     * Lets leaders serve its reads by their leases, without asking a majority. If a read first has
+     * to ask several logs for their times, these still ask majorities.
      */
     public void trustLeases() {
       statements.reads().trustLeases();
@@ -202,7 +208,10 @@ public final class Transaction {
   private final TimeLimit ageLimit;
   private final long begunNanos;
 
-  /** The regions in which a snapshot has failed to move. Later ones are pinned there. */
+  /**
+   * The regions in which a snapshot has met a conflict when it had to move. Later snapshots are
+   * pinned there before they read.
+   */
   private final Set<Origin> contended = new TreeSet<>();
 
   private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
@@ -211,13 +220,20 @@ public final class Transaction {
   private View lastView;
 
   private int fragmentCount;
+  /**
+   * When it is rolled back for its age: {@code ageLimit} if it has writes or locks, and otherwise a
+   * limit that each statement renews.
+   */
   private volatile TimeLimit expiry;
   private volatile boolean canExpire = true;
   private volatile boolean canRepeatCommit = true;
   /** The refusal for calls after the transaction has ended. */
   private volatile Refusal ended = Refusals.ENDED;
 
-  /** How a rollback counts: as the failure of the last statement, if that had one. */
+  /**
+   * The ending that a rollback reports to the coordinator: the failure of the last statement, if
+   * that had one.
+   */
   private volatile Ending rollback = Ending.ROLLED_BACK;
 
   private volatile Step<?> unlocked = Step.OK;
@@ -489,13 +505,13 @@ public final class Transaction {
     });
   }
 
-  /** Lets the commit fail if the definition of the table is no longer this one. */
+  /** Makes the commit fail if the definition of the table is no longer this one. */
   public void dependOn(TableSpec table) {
     writes.schemas().add(table);
   }
 
   /**
-   * Lets the commit fail if the definition of a written table has changed, unless the test accepts
+   * Makes the commit fail if the definition of a written table has changed, unless the test accepts
    * this version and the present one.
    */
   public void dependOnForWrites(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsWrites) {
@@ -503,14 +519,14 @@ public final class Transaction {
   }
 
   /**
-   * Lets the commit fail if the definition of a table that was read has changed, unless the test
+   * Makes the commit fail if the definition of a table that was read has changed, unless the test
    * accepts this version and the present one.
    */
   public void dependOn(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
     writes.schemas().addRead(table, keepsReads);
   }
 
-  /** Lets the commit fail if a row that a view has found no longer exists. */
+  /** Makes the commit fail if a row that a view has found no longer exists. */
   public void dependOn(PlacedKey key, Version found) {
     reads.expectPresent(key.stored(), found);
   }
@@ -593,7 +609,11 @@ public final class Transaction {
     });
   }
 
-  /** Marks the present moment for {@link View#asOf}. Marks may be closed in any order. */
+  /**
+   * Marks the present point in the transaction's writes, so that {@link View#asOf} can read without
+   * the later ones. The transaction keeps the overwritten values until the mark is closed. Marks
+   * may be closed in any order.
+   */
   public WriteMark markWrites() {
     return writes.mark();
   }
@@ -677,9 +697,15 @@ public final class Transaction {
   }
 
   /**
-   * Whether another attempt may succeed after this refusal of the commit. A changed row qualifies
-   * only if it may be one that must merely exist, and there are no reads without locks. A moved
-   * range qualifies only after a split. Other conflicts qualify unless their cause lasts.
+   * Whether another attempt may succeed after this refusal of the commit.
+   *
+   * <ul>
+   * <li>A changed row qualifies only if it may be one that must merely still exist (see {@code
+   * locate}), and there are no reads without locks.
+   * <li>A scanned range that has moved qualifies only if a split has divided it.
+   * <li>Other conflicts qualify unless their cause lasts: a table lock that may have been lost
+   * ({@code SKIPPED}), a dropped or changed table, or reads that a failover may have reverted.
+   * </ul>
    */
   private boolean mayPass(Refusal refusal) {
     if (Refusals.is(Refusals.CHANGED, refusal)) {
@@ -715,7 +741,10 @@ public final class Transaction {
                 .run(reads, writes, node.memory(), concern));
   }
 
-  /** A session of SQL sets no deadline of its own, but can stop the wait. */
+  /**
+   * Creates the commit's wait for the standbys, which tables with {@code survive = 'region'} need.
+   * A session of SQL ({@code failsAlone}) sets no deadline of its own, but can stop the wait.
+   */
   private Survival survival(TimeLimit deadline) {
     Calls calls = node.calls();
     return new Survival(

@@ -7,7 +7,10 @@ import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.routing.AwayRefusals;
 import java.time.Duration;
 
-/** The refusals that several parts of a transaction give. */
+/**
+ * The refusals that several parts of a transaction give, and tests that classify refusals. Several
+ * tests compare messages, so the wording of these messages is part of the protocol between nodes.
+ */
 public final class Refusals {
   public static final Refusal CHANGED =
       conflict("another writer has changed rows that the transaction read");
@@ -43,9 +46,9 @@ public final class Refusals {
   }
 
   /**
-   * The conflict for a transaction that has waited in vain for a leader or standby. Its delay
-   * before a retry tells it apart from a real conflict, which a new snapshot would avoid; see
-   * {@code isOutage}.
+   * The conflict for a transaction that has waited in vain for a leader or standby. It names a
+   * delay before a retry, and a real conflict, which a new snapshot would avoid, names none. {@code
+   * isOutage} tells the two apart by that.
    */
   public static Refusal gaveUp(String cause) {
     return Refusal.later(RefusalCode.TRANSACTION_CONFLICT, cause, Duration.ofMillis(20));
@@ -108,7 +111,10 @@ public final class Refusals {
     return refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isPresent();
   }
 
-  /** As {@link #isTransient}, for a call that may take effect twice. */
+  /**
+   * As {@link #isTransient}, but also for an unknown outcome. It suits calls that can safely take
+   * effect twice.
+   */
   public static boolean isTransientOrUnknown(Refusal refusal) {
     return isTransient(refusal) || refusal.kind() == RefusalKind.UNKNOWN;
   }

@@ -75,14 +75,19 @@ import java.util.function.Predicate;
  * node's services need. Thread-safe; never blocks.
  *
  * <p>Commands go through a {@link GroupCommit} into the Raft log, and the {@link
- * PartitionStateMachine} applies them to the store. Before it proposes, this class refuses what the
- * replica can't take now; each {@code check} method returns the reason, or empty. Three of the
- * reasons need a word:
+ * PartitionStateMachine} applies them to the store. A new log begins with a <b>preamble</b>:
+ * commands from the directory that give the partition its identity, its peers and the routing rules
+ * of the tables. Several partitions can share one log. A <b>prepare</b> is the partition's share of
+ * a two-phase commit, whose rows stay locked until the transaction is decided.
+ *
+ * <p>Before it proposes, this class refuses what the replica can't take now; each {@code check}
+ * method returns the reason, or empty. Three of the reasons need a word:
  *
  * <ul>
  * <li>A <b>loss</b>: the partition's disks went back in time, and lack changes that a peer has.
  * <li>An unverified <b>start</b>: the log has been stopped, and not all peers have confirmed yet
- * that there is no loss; see {@link StartCheck}.
+ * that there is no loss; see {@link StartCheck}. The log closes no time while it is stopped, which
+ * leaves a <b>gap</b>. If a peer has received a time within that gap, the disks have lost entries.
  * <li>A split or merge, in which the partition must <b>give</b> slots to another one. It can't do
  * so while it has prepares, a loss or an unverified start.
  * </ul>
@@ -93,13 +98,19 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   /** A transaction that is open here for longer keeps a split or merge from beginning. */
   private static final long DOUBT_MILLIS = 5_000;
 
-  /** A log has an entry at least every second. */
+  /**
+   * A replica whose last applied entry is older than this counts as behind, because a log has an
+   * entry at least every second.
+   */
   private static final long RECENT_MILLIS = 3_000;
 
   /** How long prepares wait for the directory that begins a split or merge. */
   private static final Duration PREPARE_PAUSE = Duration.ofSeconds(5);
 
-  /** Below the controller's timeout, and enough for a commit over regions. */
+  /**
+   * How long {@code pausePrepares} waits for open prepares to be decided. That is below the
+   * controller's timeout, and enough for a commit over regions.
+   */
   private static final Duration DECISIONS_WAIT = Duration.ofSeconds(3);
 
   private static final Refusal NOT_CONFIRMED =
@@ -159,6 +170,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final MissingRules missingRules = new MissingRules();
   private volatile boolean hasBegun;
   private final DiskRoom disk;
+  /** Until when prepares are refused, so that a split or merge can begin. Usually expired. */
   private volatile TimeLimit preparePause;
 
   /** The shared log that the partition is about to leave, or has left. */
@@ -307,8 +319,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   /**
    * Sends the complete state of this replica at one log position to another replica.
    *
+   * @param held the pieces of the state whose content the receiver does not need
    * @throws IllegalStateException the partition is between two logs. Another replica would continue
-   *     in the former one, and never learn that the partition left it
+   * in the former one, and never learn that the partition left it
    */
   public void send(Set<Bytes> held, StateReceiver receiver) throws IOException {
     if (stateMachine.hasLeft()) {
@@ -392,8 +405,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Logs a command in some replicas that this node leads, once for each of their logs. Like a batch
-   * without changes, it needs no room.
+   * Logs a command that moves a peer's cursors past changes without rows for these partitions. This
+   * node leads all the given replicas, and logs the command once for each of their logs. Like a
+   * batch without changes, it needs no room on the disk.
    *
    * @return the first refusal
    */
@@ -530,8 +544,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Voids the joint writes that are checked, but not yet appended. They wait in a queue of their
-   * own, and could otherwise follow this partition's next command.
+   * Voids the joint writes that are checked, but not yet appended, so that apply refuses them. A
+   * <b>joint write</b> commits a transaction in several partitions of one log with a single entry,
+   * and the leader checks its conditions beforehand. Joint writes wait in a queue of their own, and
+   * could otherwise follow this partition's next command.
    */
   public void voidJointWrites() {
     stateMachine.jointChecks().outdateAll();
@@ -562,7 +578,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .thenApply(Optional::isEmpty);
   }
 
-  /** Logs a prepare or an intent, unless a split or merge waits for the earlier ones. */
+  /**
+   * Logs a prepare, or an intent, which gives a standby the transaction's writes to rows of another
+   * region. Refuses them while a split or merge waits for the earlier prepares to be decided.
+   */
   public CompletableFuture<ApplyResult> prepare(
       TransactionCommand.Part prepare, TimeLimit deadline) {
     boolean freesSpace = prepare.mutations().stream().allMatch(each -> each.document().isEmpty());
@@ -585,7 +604,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
       return CompletableFuture.completedFuture(doubt);
     }
     pausePrepares(PREPARE_PAUSE);
-    // The entry follows the prepares that are queued.
+    // A mark does nothing, but its entry follows the prepares that are queued. Once it is applied,
+    // the state shows them all.
     return propose(new TransactionCommand.Mark())
         .thenCompose(marked ->
             marked.fold(
@@ -653,8 +673,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Whether the log has had its whole preamble. A later table does not end that, or it would stop
-   * the writes and links of all others. Apply refuses rows of a table that has no rule yet.
+   * Whether the log has had its whole preamble. This stays true when a new table adds a command to
+   * the preamble, because otherwise each new table would stop the writes and links of all others.
+   * Apply refuses rows of a table that has no rule yet.
    */
   private boolean hasBegun() {
     if (!hasBegun && preamble.isComplete(metadata())) {
@@ -717,6 +738,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         || startCheck().isPresent();
   }
 
+  /**
+   * The leader's periodic proposals: the next step of the check of a start, the commands of the
+   * preamble that the log lacks, and an entry that closes time if one is needed. Steps of a split
+   * or merge are held back while the partition may lack writes.
+   */
   private void proposeMissing() {
     List<Command> missing = preamble.missingCommands(metadata(), missingRules);
     if (!missing.isEmpty()) {
@@ -804,8 +830,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Refuses a write if this replica can't accept any now; also for the status, so that it misses no
-   * reason. Nothing was proposed yet, so the client can safely retry.
+   * Refuses a write if this replica can't accept any now. The replica's status calls this too, so
+   * that it shows every reason. Nothing was proposed yet, so the client can safely retry.
    */
   public Optional<Refusal> checkWritable() {
     return checkWritable(/* freesSpace= */ false);
@@ -895,11 +921,18 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return doubt.or(() -> checkSpace(changes.stream().allMatch(Change::isDeletion)));
   }
 
+  /**
+   * Refuses during a loss, and until all peers have verified the start, however long that takes.
+   */
   @Override
   public Optional<Refusal> checkVerified() {
     return checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
   }
 
+  /**
+   * Like {@code checkVerified}, but it ignores losses, and waits for the peers only for a limited
+   * time after the start.
+   */
   private Optional<Refusal> checkStart() {
     return startCheck().flatMap(StartCheck::checkServing);
   }
@@ -918,7 +951,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   /**
    * The check of the last start; empty if none is due, or if a loss is known and needs no more
-   * proof. A departing region waits for no peer, because its links verify nothing.
+   * proof. A region that is leaving the cluster waits for no peer, because its links verify
+   * nothing.
    */
   private Optional<StartCheck> startCheck() {
     TimeGaps gaps = timeGaps();
@@ -930,6 +964,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         || gaps.lineage().loss().isPresent()) {
       return Optional.empty();
     }
+    // The witnesses are the peers that must verify a start, not witness regions. A sealed peer is a
+    // lost region, from which the partition takes nothing more.
     List<Origin> unheard =
         preamble.witnesses().stream()
             .filter(peer -> !verified.contains(peer) && !metadata.isDeparting())
@@ -944,6 +980,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         : metadata().lineage().loss().map(LossRefusal::of);
   }
 
+  /**
+   * Whether the log lacks a split or merge that has ended according to the directory. That counts
+   * as a loss.
+   */
   private boolean isOlderThanLayout() {
     return splitPlan().ended().isMissingIn(metadata());
   }
@@ -982,6 +1022,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         : Optional.empty();
   }
 
+  /** Refuses while the node's clock is stalled, and so issues no timestamps. */
   private Optional<Refusal> checkClock() {
     return context.clock().tick() instanceof TickResult.Stalled stalled
         ? Optional.of(ClockRefusal.of(stalled))

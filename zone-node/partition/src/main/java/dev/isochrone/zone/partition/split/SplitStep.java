@@ -9,16 +9,21 @@ import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.List;
 
 /**
- * A step of a split or merge, in the log of the parent or of the child. One of them, the
- * <b>giver</b>, stops serving some slots, and the other, the <b>taker</b>, continues with their
- * rows. A step that comes twice or too late has no effect.
+ * A step of a split or merge, in the log of the parent or of the child. A split creates a child
+ * partition from some slots of a parent, and a merge returns a child's slots to the parent. One of
+ * the two, the <b>giver</b>, stops serving some slots, and the other, the <b>taker</b>, continues
+ * with their rows. A step that comes twice or too late has no effect.
+ *
+ * <p>The steps come in this order, and dots mark those that repeat:
  *
  * <pre>
  *   split   parent: GIVE, FORK   child: ADOPT..., BEGIN   parent: RELEASE...
  *   merge   parent: SYNC...      child: GIVE              parent: SYNC..., ABSORB..., TAKE
  * </pre>
  *
- * <p>Below format level 4, a split has no FORK, and the child copies its rows through its log.
+ * <p>In a split, FORK moves the rows and conflict records, and ADOPT copies the rest, such as the
+ * outbox and the sessions. Below format level 4, a split has no FORK, and the child copies its rows
+ * through its log, too.
  */
 public sealed interface SplitStep {
   /**

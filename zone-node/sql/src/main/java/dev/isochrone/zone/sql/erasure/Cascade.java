@@ -46,8 +46,8 @@ import java.util.function.BiConsumer;
  * One erasure of rows with all that depends on them, such as a customer with her orders. It stores
  * no progress; after a failure it runs again, and each step finds what is left to do.
  * <ol>
- * <li>A transaction deletes the rows, and deletes or detaches their children. A preview rolls it
- * back, and ends here.
+ * <li>A transaction deletes the rows. It also deletes their children, or detaches them, so that
+ * they stay but no longer refer to their parents. A preview rolls it back, and ends here.
  * <li>The materialized views over these tables are replaced, which ends their past.
  * <li>A {@link Sweep} hides the past of the deleted rows. It comes after the views, because a
  * continuous view needs the past rows.
@@ -55,6 +55,8 @@ import java.util.function.BiConsumer;
  *
  * @param store has the node's rights
  * @param viewStore has the caller's rights, because a view's query can call any function
+ * @param reach the tables and views that the erasure can change, found by following the foreign
+ * keys
  */
 public record Cascade(
     Engine engine,
@@ -82,6 +84,7 @@ public record Cascade(
   public List<ErasureEffect> run(NamedRows rows, boolean isPreview) {
     Table root = rows.table();
     RowWriter.checkNoView(root);
+    // Refuses nullable foreign keys without an action: their rows may belong to other people.
     reach.checkDecided();
     Iterables.concat(reach.specs(), Lists.transform(reach.views(), Table::spec))
         .forEach(calls::checkErasable);
@@ -100,6 +103,8 @@ public record Cascade(
     }
     try {
       HlcTimestamp deletedAt = calls.now();
+      // Tells restores to leave the rows out, and keeps dropped tables that may still have them
+      // from being undropped.
       rows.prefix().ifPresent(prefix -> calls.record(root, List.of(prefix), deletedAt));
       reach.erased().forEach(table -> calls.markDropped(table.spec()));
       effects.addAll(replaceViews());
@@ -173,6 +178,7 @@ public record Cascade(
   @CanIgnoreReturnValue
   public List<ErasureEffect> replaceViews() {
     List<ErasureEffect> effects = new ArrayList<>();
+    // An earlier run may have emptied these views, and failed before it hid their past.
     reach.emptyViews().forEach(this::hidePast);
     for (Table planned : reach.views()) {
       boolean isRefreshed = tryRefresh(planned);

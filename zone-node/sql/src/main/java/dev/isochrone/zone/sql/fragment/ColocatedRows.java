@@ -15,11 +15,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partners of a fragment's scanned rows in a <b>colocated</b> table, whose matching rows
- * are in the same slot, such as the lines of an order. Not thread-safe.
+ * Finds the join partners of scanned rows in a <b>colocated</b> table, whose matching rows are in
+ * the same slot, such as the lines of an order. It serves a fragment, which is the part of a
+ * query's plan that runs at a partition. Not thread-safe.
  *
- * <p>The lookups mostly ascend like the scan. So a cursor walks on from one lookup to the next, and
- * a new one is opened only if that is far.
+ * <p>The keys of the lookups mostly ascend, like those of the scan. So a cursor walks on from one
+ * lookup to the next, and a new cursor is opened only if the next key is far ahead, or behind.
  */
 final class ColocatedRows {
   /** So many steps cost about as much as a new cursor. */
@@ -34,7 +35,10 @@ final class ColocatedRows {
   private final Function<RowCursor, @Nullable RowBytes> take;
   private final Consumer<HlcTimestamp> onDeletion;
 
-  /** The last lookup, and the cursor after its rows. */
+  /**
+   * The last lookup, and the cursor after its rows. It is kept only if all its rows were read at
+   * once.
+   */
   private record Last(StoredKeyRange keys, List<RowBytes> rows, RowCursor cursor) {}
 
   private @Nullable Last last;
@@ -45,7 +49,9 @@ final class ColocatedRows {
    * Reads nothing yet.
    *
    * @param take moves the cursor past its key, and returns that key's row if it has one
-   * @param onDeletion gets times that cover the deletions on which the answers depend
+   * @param onDeletion gets a time that is at least as late as each deletion that the cursor has
+   * passed. The caller tracks the latest change on which its result depends, and the absence of a
+   * row depends on its deletion
    */
   ColocatedRows(
       RowCursor.Source source,
@@ -56,7 +62,7 @@ final class ColocatedRows {
     this.onDeletion = onDeletion;
   }
 
-  /** The result stays valid during later lookups. */
+  /** Returns the rows in a range of keys. The result stays valid during later lookups. */
   Iterator<RowBytes> find(StoredKeyRange keys) {
     if (last != null && last.keys().equals(keys)) {
       return last.rows().iterator();

@@ -37,7 +37,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 
-/** Serves {@code isochrone.v1.LostTransactions} to clients, and {@code LostRecords} to nodes. */
+/**
+ * Serves the calls that list, show and settle the transactions that a failover has lost. To
+ * <b>settle</b> one is to replay or drop it.
+ *
+ * <p>A lost transaction remains as conflict records in the partitions of its rows. A client calls
+ * {@code isochrone.v1.LostTransactions} on any node. That node finds, reads and marks the records
+ * by calling {@code LostRecords} on the leaders of the partitions. This class serves both.
+ */
 final class LostFeature implements DefinedReplays {
   private static final int THREADS_MAX = 4;
   private static final int WAITING_MAX = 64;
@@ -47,7 +54,10 @@ final class LostFeature implements DefinedReplays {
   private final LostTransactions.Cursors cursors = new LostTransactions.Cursors();
   private final ExecutorService calls;
 
-  /** A leader's reads have their own threads, because the calls wait for them. */
+  /**
+   * The threads for {@code LostRecords}. They are separate from {@code calls}, whose threads wait
+   * for them.
+   */
   private final ExecutorService reads;
 
   LostFeature(SqlLayer.Parts parts, StoreFeature stores) {
@@ -127,7 +137,11 @@ final class LostFeature implements DefinedReplays {
     return new Step<>(DefinedTables.on(reads, work));
   }
 
-  /** Only a confirmed leader is sure to have all records of its rows. */
+  /**
+   * Returns the server for a call of {@code LostRecords}, if this node leads the partition and has
+   * the same directory as the caller. It confirms the leadership first, because only a confirmed
+   * leader is sure to have all records of its rows.
+   */
   private Step<LostRecordServer> lead(LostRecordsRequest request) {
     Routes routes = new Routes(parts.gateway().directory());
     RegionEntry own = parts.scans().context().localNode().region();

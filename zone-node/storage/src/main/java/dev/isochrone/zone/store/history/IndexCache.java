@@ -6,7 +6,12 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The indexes of the segments that a node's readers use most. Thread-safe. */
+/**
+ * Caches the indexes of the segments that a node's readers use most. A segment is a file of
+ * history, and its index finds the blocks that have the former versions of a row. Readers build an
+ * index by reading the segment. A segment can grow, so an index may cover only its beginning.
+ * Thread-safe.
+ */
 public final class IndexCache {
   private record Built(long fileId, SegmentIndex index) {}
 

@@ -83,6 +83,11 @@ public record OldVersion(
         Optional.empty());
   }
 
+  /**
+   * The entry for a change of this region's copy of a multi-master row.
+   *
+   * @param local this region, and the time of the change
+   */
   static OldVersion merged(StoredKey key, Optional<StoredRow> row, Stamp local, Merge merge) {
     return new OldVersion(
         key,

@@ -22,14 +22,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a memtable. They are packed into a few large arrays, because the garbage collector
- * would otherwise stop the node to copy a dozen objects for each row.
+ * would otherwise stop the node to copy a dozen objects for each row. So a row is named by a {@code
+ * long}, its <b>address</b> in these arrays. It keeps its older versions as long as open snapshots
+ * may read them.
  *
  * <p>The apply thread writes, any thread reads. A write changes a row in its place, so readers copy
  * it under a lock, which is held for one row at a time.
  *
- * <p>Keys are sorted when a scan or flush first needs them. That keeps the work off the apply
- * thread, and sorting many keys at once is cheaper. A block of new rows {@linkplain AppendedRows
- * keeps its order}.
+ * <p>Rows come in two ways. {@code put} adds a single row to a hash index. Those keys are sorted
+ * when a scan or flush first needs them. That keeps the work off the apply thread, and sorting many
+ * keys at once is cheaper. {@code append} adds a sorted block of new rows, which {@linkplain
+ * AppendedRows keeps its order}, and needs no hash index.
+ *
+ * <p>There are two orders: by stored key, which begins with the slot, and by <i>tuple</i>, which is
+ * the primary key without the slot.
  */
 public final class RowTable {
   /** The average size of a row's places in the hash index and the lists of addresses. */
@@ -58,7 +64,8 @@ public final class RowTable {
   /**
    * Sets the row's newest version.
    *
-   * @param replaced the previous version, in this or an older memtable or in the engine
+   * @param replaced the previous version, in this or an older memtable or in the engine, which has
+   * the flushed rows
    * @param entry the log entry that writes it
    */
   void put(
@@ -112,7 +119,10 @@ public final class RowTable {
     return row == PackedRows.NONE ? appended.find(key.bytes()) : row;
   }
 
-  /** The row's newest state, which may be removed; null if there is none. */
+  /**
+   * The row's newest state; null if this memtable has none. The state can be a marker that the row
+   * was removed from the store.
+   */
   public @Nullable StoredRow newest(StoredKey key) {
     long stamp = lock.readLock();
     try {

@@ -8,14 +8,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes the rules of a partition by table id. Cleared tables with consecutive ids share
- * one rule, which has the last id. So a plain {@code get} suits only callers that treat dropped and
- * unknown tables alike.
+ * Reads and changes a partition's map from table ids to rules. An {@link ActiveRule} is what the
+ * partition's log knows of a table: how its rows are routed and merged.
+ *
+ * <p>A dropped table keeps a rule, which passes three stages: <b>dropped</b> (writes are refused),
+ * <b>detached</b> (changes from other regions no longer apply either), and <b>cleared</b> (its rows
+ * are gone). Cleared tables with consecutive ids share one rule, which is stored under the last id.
+ * If the tables 5 to 7 are cleared, the map has only the key 7, with a {@code tableCount} of 3. So
+ * a plain {@code get} suits only callers that treat dropped and unknown tables alike.
  */
 public final class ActiveRules {
   private ActiveRules() {}
 
-  /** Null if the log has never had the table. */
+  /** The rule of a table, also if it shares that rule. Null if the log has never had the table. */
   public static @Nullable ActiveRule find(Map<Integer, ActiveRule> rules, int tableId) {
     ActiveRule own = rules.get(tableId);
     if (own != null) {
@@ -38,8 +43,9 @@ public final class ActiveRules {
 
   /**
    * Joins the rule of a table with that of the next id, if both are cleared and have the same
-   * conflict policy. The policy must be kept because the child of a split needs it, to take late
-   * changes until it has detached the table.
+   * conflict policy. The policy must be kept because the child of a split may begin with the table
+   * merely dropped (see {@code reattach}). The child then needs the policy to apply changes that
+   * still arrive from other regions, until it has detached the table itself.
    */
   private static SharedMap<Integer, ActiveRule> joinWithNext(
       SharedMap<Integer, ActiveRule> rules, int tableId) {

@@ -24,7 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of a store's runs. Any thread reads; one thread at a time creates and deletes. */
+/**
+ * The files of a store's runs. Any thread reads; one thread at a time creates and deletes.
+ *
+ * <p>A reader that finds a damaged file asks for a repair from another replica. If one is arranged,
+ * the store stops at its next write. If not, the store goes on, and only reads of the damaged block
+ * fail.
+ */
 final class RunFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RunFiles.class);
 
@@ -40,9 +46,12 @@ final class RunFiles {
    */
   private final Set<Path> inUse = ConcurrentHashMap.newKeySet();
 
+  /** Gets a damaged file, and returns whether a repair is arranged. */
   private volatile Predicate<Path> arrangeRepair = file -> true;
   private volatile Runnable onRepairArranged = () -> {};
+  /** The damage for which a repair is arranged; null until then. */
   private volatile @Nullable StoreException damage;
+  /** Describes the first damage for which no repair could be arranged. */
   private volatile Optional<String> unrepairedDamage = Optional.empty();
   private long lastNumber;
 
@@ -75,13 +84,18 @@ final class RunFiles {
     return new Run(this, run, new BlockEnvelope(run.number(), key));
   }
 
-  /** Gives a run of another store a name here. It keeps its number, which its checksums cover. */
+  /**
+   * Hard-links a run of another store into this one. It keeps its number, which its checksums
+   * cover.
+   */
   void link(RunFiles from, long run) throws IOException {
     disk.delete(path(run)); // A crash may have left it.
     disk.link(from.path(run), path(run));
   }
 
-  /** Begins a run under the primary key. */
+  /**
+   * Begins a new run. It is encrypted with the keyring's primary encryption key, if there is one.
+   */
   RunWriter create() throws IOException {
     Optional<DataKey> key = keys.primary();
     if (key.isEmpty()) {
@@ -146,7 +160,10 @@ final class RunFiles {
     }
   }
 
-  /** See {@link FileEngine#onDamage}. */
+  /**
+   * Sets the listener that gets each damaged file, and returns whether it has arranged a repair;
+   * see {@link FileEngine#onDamage}.
+   */
   void onDamage(Predicate<Path> listener) {
     arrangeRepair = listener;
   }
@@ -192,7 +209,7 @@ final class RunFiles {
     }
   }
 
-  /** Deletes the files of all other runs. */
+  /** Keeps these runs, and deletes the files of all others. */
   void retain(Set<Long> runs) throws IOException {
     Set<Path> kept = runs.stream().map(this::path).collect(Collectors.toSet());
     inUse.retainAll(kept);

@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between the entries of an engine and those of runs. Runs have three kinds of entries,
+ * Translates between two forms of a store's entries: that of the key-value interface {@code
+ * KvEngine} (the engine's form), and that in the files of runs. Runs have three kinds of entries,
  * which the first byte of the key tells apart.
  *
  * <pre>
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stored key consists of the table's id, the slot, and the <b>tuple</b>, which is the encoded
  * primary key. In the engine's form the version follows it. In runs the version is part of the
- * value, so an overwrite needs no deletion.
+ * value, so an overwrite needs no deletion. An entry with an empty value removes its key.
  *
  * <p>Row entries are ordered by slot. So each row also has a small <b>tuple entry</b>, which orders
  * a table by its primary key across slots, and leads to the row entry. An overwrite does not change
@@ -50,6 +51,7 @@ final class RunKeys {
   static final Bytes END = Bytes.wrap(new byte[] {-1});
 
   private static final int TUPLE = 2;
+  /** The length of a key's kind and table id. */
   static final int TABLE_END = 1 + Integer.BYTES;
 
   private RunKeys() {}

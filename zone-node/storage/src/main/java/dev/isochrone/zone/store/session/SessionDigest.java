@@ -4,7 +4,10 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.util.Map;
 
 /**
- * A digest over sessions: the sum modulo 2^64 of one hash for each session and one for each of its
+ * A digest over the write sessions of a partition. A session remembers the results of a client's
+ * numbered writes, so that a repeated write takes effect only once.
+ *
+ * <p>The digest is the sum modulo 2^64 of one hash for each session and one for each of its
  * results. The hash is part of the stored format. It detects lost and changed entries, and costs a
  * write about 0.1 µs.
  */
@@ -24,7 +27,11 @@ public final class SessionDigest {
     return sum;
   }
 
-  /** The contribution of a session without its results. */
+  /**
+   * The contribution of a session without its results.
+   *
+   * @param floor the session has dropped the results of writes with lower numbers
+   */
   public static long ofSession(long id, HlcTimestamp opened, HlcTimestamp lastUse, long floor) {
     long hash = mix(SESSION, id);
     hash = mix(hash, opened.packed());
