@@ -30,7 +30,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Converts scan requests and pages to and from protobuf. */
+/**
+ * Converts scan requests and pages to and from protobuf. A key or document travels either
+ * <b>packed</b>, as its encoded bytes, or spelled out in protobuf messages, as the request's field
+ * {@code packed} says.
+ */
 public final class ScanWire {
   private static final FieldPath HEADER = FieldPath.of("header");
   private static final FieldPath ROW = FieldPath.of("row");
@@ -134,7 +138,10 @@ public final class ScanWire {
     return proto.build();
   }
 
-  /** Replaces each stored document in a page that a node has made by the row as SQL shows it. */
+  /**
+   * Replaces each stored document in a page that a node has made by the row as SQL shows it. The
+   * two differ because SQL renames, drops and adds columns without rewriting rows.
+   */
   public static dev.isochrone.api.v1.ScanPage show(
       dev.isochrone.api.v1.ScanPage page, ColumnView view) {
     var shown = page.toBuilder();

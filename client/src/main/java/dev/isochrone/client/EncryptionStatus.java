@@ -7,10 +7,12 @@ import java.util.List;
 /**
  * The keys that encrypt the disks of a region.
  *
- * @param version counts their changes; 0 if the region has none
- * @param wrappingKey the URI of the key that wraps them; empty if the region has none
- * @param keys their numbers, ascending
- * @param primary the key for new bytes; 0 if they are written in plaintext
+ * @param version counts the changes of these keys; 0 if the region has none
+ * @param wrappingKey the URI of the key with which these keys are themselves encrypted; empty if
+ * the region has none
+ * @param keys the numbers of the keys, ascending
+ * @param primary the number of the key that encrypts new bytes, unrelated to a table's primary key;
+ * 0 if they are written in plaintext
  */
 public record EncryptionStatus(
     Region region,

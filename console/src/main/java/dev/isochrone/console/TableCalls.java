@@ -29,7 +29,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The tables that the caller may see. */
+/**
+ * Answers the calls of the console's pages about tables. The records are the answers. Each {@link
+ * Visit} is one call, whose client has the caller's rights, so an answer has only the tables that
+ * the caller may see.
+ */
 final class TableCalls {
   private static final int HOT_KEYS_MAX = 20;
 
@@ -126,6 +130,10 @@ final class TableCalls {
             .toList());
   }
 
+  /**
+   * The busiest keys of a table. It leaves out the homes whose rows residency keeps from this
+   * node's region.
+   */
   static HotKeys hotKeys(Visit visit) throws RefusedException {
     TableSpec table = visit.spec();
     Region own = visit.node().region();

@@ -24,6 +24,10 @@ import java.util.function.Consumer;
  * machine. After each event, its driver takes the parts that are due. The driver takes an advance
  * whenever it can send one.
  *
+ * <p>A batch has the changes of the sending partition in an interval of their sequence numbers.
+ * Each partition here has a cursor, the sequence up to which it has applied them. The sender may
+ * have only a limited number of batches unacknowledged, its <i>credits</i>.
+ *
  * <p>Each batch, and each query of the progress, is a <i>round</i>. A round is complete when every
  * partition has reached its end, in one of two ways:
  *
@@ -112,8 +116,13 @@ public final class RegionReceiver {
   }
 
   private final OriginPartition sender;
+  /** The open rounds, oldest first. */
   private final List<Round> rounds = new ArrayList<>();
+  /** The partitions that have a part to which they have not answered yet. */
   private final Set<Integer> inFlight = new HashSet<>();
+  /**
+   * The partitions that have answered {@code HANDING_OVER}. They get no part until {@code retry}.
+   */
   private final Set<Integer> handingOver = new HashSet<>();
   private Layout layout;
   private boolean needsRetry;
@@ -136,6 +145,7 @@ public final class RegionReceiver {
     if (ended.isPresent()) {
       end(ended.get());
     } else if (batch.filter(each -> each.interval().elsewhere() != 0).isPresent()) {
+      // The batch leaves out changes that go to other partitions.
       end(
           Refusal.of(
               RefusalCode.INVALID_REQUEST, "the batch is only a part; send the whole batch"));
@@ -191,7 +201,8 @@ public final class RegionReceiver {
   /**
    * The advance to send now; empty if none is needed. It reaches to the end of the first round
    * whose parts are still under way, or else of the last joinable round. The partitions with rows
-   * in that round are left out, because their parts take them just as far.
+   * in that round are left out, because their parts take them just as far. A partition with rows in
+   * an earlier round moves on from the end of its last part, which {@code after} names.
    */
   public Optional<DueAdvance> takeAdvance() {
     List<Round> open = joinable();

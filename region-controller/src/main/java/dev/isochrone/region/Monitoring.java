@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Metrics and diagnostics of a controller. */
+/** Sets up the metrics and diagnostics of a controller. */
 record Monitoring(ControllerMetrics metrics, ServersService servers) {
   static Monitoring of(
       ControllerEntry self,
@@ -72,6 +72,7 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
         nodes.capacity().advice());
   }
 
+  /** The state of this controller's Raft member in the group that replicates a directory. */
   private static ControllerStatus.Vote vote(String directory, ReplicatedDirectory<?, ?> voted) {
     return new ControllerStatus.Vote(
         directory,

@@ -8,12 +8,13 @@ import dev.isochrone.placement.Directory;
 import java.util.List;
 
 /**
- * The definitions of a cluster, as one node knows them.
+ * The definitions of a cluster that a backup saves besides the rows, as one node knows them:
+ * tables, domains, users with their grants, and subjects.
  *
  * @param directory with the dropped tables that are kept
- * @param at by the node's clock
+ * @param at the time of this answer, by the node's clock
  * @param version that of the global directory
- * @param history the recent changes after the version that the caller knew
+ * @param history the recent changes of table definitions, after the version that the caller knew
  */
 public record Catalog(
     Directory directory,

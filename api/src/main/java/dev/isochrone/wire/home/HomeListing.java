@@ -5,7 +5,8 @@ import dev.isochrone.model.home.MovedScope;
 import java.util.List;
 
 /**
- * Moved homes, and the last changes.
+ * The answer to a request for the moved homes: the sets of rows that have got another home than
+ * their table's rule gave them, and the last changes of homes.
  *
  * @param history oldest first
  */

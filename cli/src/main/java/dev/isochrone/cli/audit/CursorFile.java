@@ -13,8 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file that says how far each node's log was exported: a line {@code NODE CHAIN SEQUENCE HASH}
- * for each.
+ * The file of {@code audit export --cursor}, which says how far each node's audit log was exported,
+ * so that the next export continues there. It has a line {@code NODE CHAIN SEQUENCE HASH} for each
+ * node: the id of the node's hash chain of audit records, and the number and hash of the last
+ * exported record.
  */
 final class CursorFile {
   private static final Pattern LINE =

@@ -164,6 +164,7 @@ final class CodeChecks {
           """
               .formatted(schema));
     } catch (SQLException e) {
+      // 55000: the extension's library is not loaded. 42501: permission denied.
       if (!Set.of("55000", "42501").contains(e.getSQLState())) {
         throw e;
       }

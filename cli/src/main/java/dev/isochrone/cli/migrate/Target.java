@@ -23,8 +23,9 @@ import org.postgresql.copy.CopyIn;
  */
 final class Target implements AutoCloseable {
   /**
-   * The first {@code copiedTables} tables have exactly the source's commits before {@code
-   * position}, which is 0 until the copy begins.
+   * How far the migration has come. The first {@code copiedTables} tables have exactly the source's
+   * commits before {@code position}, a position in the source's WAL, which is 0 until the copy
+   * begins.
    */
   record Checkpoint(long position, int copiedTables) {}
 
@@ -37,6 +38,7 @@ final class Target implements AutoCloseable {
   private final Jdbc.Connector connector;
   private Connection connection;
   private Checkpoint checkpoint = new Checkpoint(0, 0);
+  /** The random id of this run, which {@code claim()} draws; the first part of each token. */
   private String claim = "";
   private long commits;
   private boolean isInTransaction;
@@ -217,6 +219,10 @@ final class Target implements AutoCloseable {
     return Jdbc.copies(transaction()).copyIn("COPY " + table.nameAndColumns() + " FROM STDIN");
   }
 
+  /**
+   * Empties these tables. If {@code TRUNCATE} is refused as not supported (0A000), it deletes their
+   * rows instead.
+   */
   void truncate(List<PublishedTable> tables) throws SQLException {
     Savepoint before = transaction().setSavepoint();
     try {

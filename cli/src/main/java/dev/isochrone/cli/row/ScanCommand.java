@@ -197,6 +197,7 @@ public final class ScanCommand extends ClientCommand {
       line.append(", as of ").append(MomentText.describe(scan.header().get().at()));
       json.put("as_of", scan.header().get().at().toString());
     }
+    // The scan was continued within a partition, and so has read it at several log positions.
     if (scan.resumeCount() > 0) {
       line.append(", at ").append(scan.resumeCount() + 1).append(" positions");
     }

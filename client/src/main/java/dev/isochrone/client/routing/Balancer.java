@@ -18,9 +18,13 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Chooses the replica for a read, as a {@link Balancing} says. It never leaves the region of the
- * first candidate: the route has decided that by residency and distance. Nodes whose circuit
- * breaker is open are avoided; see {@link NodeHealth}. Thread-safe.
+ * Chooses the replica for a read, as a {@link Balancing} says. The <b>candidates</b> are the nodes
+ * that routing has found for the read. The balancer never leaves the region of the first candidate,
+ * because routing has chosen that region by residency and distance. Thread-safe.
+ *
+ * <p>It avoids a node that has failed repeatedly, and whose circuit breaker in {@link NodeHealth}
+ * is therefore <b>open</b>. A node that is avoided as failing or slow is <b>due</b> for another try
+ * once nothing was sent to it for a second.
  *
  * <p>It also plans <b>hedges</b>: a get that takes unusually long is sent to a second replica too.
  */
@@ -103,8 +107,10 @@ public final class Balancer {
 
   /**
    * Guesses the response time of a replica that has never answered, from that of the first one.
-   * With a zone or a policy by hash, only a hedge would ever ask the other replica, and the first
-   * one may have been slow from the start. So the guess is optimistic then.
+   * With a preferred zone or a policy by hash, only a hedge would ever ask the other replica, and
+   * the first one may have been slow from the start. So the guess is then at most {@code
+   * HEDGE_NANOS_MIN}, which gives the other replica a chance. Returns 0 if the first one has never
+   * answered either.
    */
   private long guessUsualNanos(NodeId first) {
     long ofFirst = healthOf(first).usualNanosMax();

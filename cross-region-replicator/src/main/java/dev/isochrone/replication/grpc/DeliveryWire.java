@@ -32,11 +32,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the messages of the rpcs {@code Deliver} and {@code Advance} to and from protobuf. */
+/**
+ * Converts the messages of the rpcs {@code Deliver} and {@code Advance} to and from protobuf. With
+ * them, the node that receives a link's batch from another region hands it to the partitions of its
+ * own region.
+ *
+ * <p>{@code Deliver} brings one partition its <b>part</b>: its rows of the batch. An <b>advance</b>
+ * tells many partitions at once that a batch without rows for them has passed, so that their
+ * cursors move. Both are answered with the progress that the partitions have made. A request names
+ * the cluster, the region and the version of its layout of partitions, and a node refuses it if its
+ * own differ.
+ */
 final class DeliveryWire {
   /**
    * A delivery to one partition of a region.
    *
+   * @param partition the receiving partition
+   * @param origin the partition of the other region that has sent the changes
    * @param part empty to query the applied progress only
    */
   record Delivery(int partition, OriginPartition origin, Optional<ChangeBatch> part) {}

@@ -8,7 +8,8 @@ import java.util.Optional;
  * whose private key signs the user's tokens and is never stored. So a copy of the directory can't
  * make tokens, and a new password ends all old ones.
  *
- * @param scram empty if the password was set below format level 4, or restored from a backup
+ * @param scram lets PostgreSQL's clients log in with the same password. Empty if the password was
+ * set below format level 4, or restored from a backup
  */
 public record PasswordKey(Cost cost, Bytes salt, Bytes publicKey, Optional<Scram> scram) {
   public static final int SALT_BYTES = 16;

@@ -6,9 +6,10 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.KeyForm;
 
 /**
- * The rows of a table whose home moves. The widest scope is all rows that the home rule gives to a
- * region, then come the rows with one value, and then one partition key. A narrower scope that has
- * been moved keeps its home when a wider one moves.
+ * Names the rows of a table that a move gives another home. A table's <b>home rule</b> gives each
+ * row a home, for example by a column: NL and FR to eu-west. The widest scope is all rows that the
+ * rule gives to a region, then come the rows with one value, such as NL, and then one partition
+ * key. A narrower scope that has been moved keeps its home when a wider one moves.
  */
 public sealed interface HomeScope {
   /** All rows with this value in the column of the table's home rule: a key of one component. */

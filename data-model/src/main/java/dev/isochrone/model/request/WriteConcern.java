@@ -3,8 +3,9 @@ package dev.isochrone.model.request;
 /**
  * How many regions must have applied a write before it is acknowledged.
  *
- * @param count the number of regions, including the one that takes the write; {@link
- *     Integer#MAX_VALUE} stands for all regions that hold the rows
+ * @param count the number of regions, including the one that takes the write. {@link
+ * Integer#MAX_VALUE} stands for all regions that hold the rows. The two numbers below it are no
+ * counts either, but stand for {@code STANDBYS} and {@code EVERY_COPY}
  */
 public record WriteConcern(int count) {
   /** Only the region that takes the write. The others get it afterwards. */
@@ -19,7 +20,10 @@ public record WriteConcern(int count) {
    */
   public static final WriteConcern STANDBYS = new WriteConcern(Integer.MAX_VALUE - 1);
 
-  /** Even the regions that are failed over. Only erasures use it, within a node. */
+  /**
+   * Like {@code ALL}, but including the regions that are failed over. Only erasures use it, within
+   * a node.
+   */
   public static final WriteConcern EVERY_COPY = new WriteConcern(Integer.MAX_VALUE - 2);
 
   private static final String COUNT_PREFIX = "regions=";

@@ -11,7 +11,8 @@ import java.util.Comparator;
 /**
  * Names a transaction, and the node that coordinates it. Older transactions sort first.
  *
- * @param began a reading of the node's clock, which never repeats one
+ * @param began a reading of the node's hybrid clock. That clock never gives the same reading twice,
+ * so the id is unique
  * @param origin the node's region
  */
 public record TransactionId(HlcTimestamp began, Origin origin, NodeId node)
@@ -33,7 +34,10 @@ public record TransactionId(HlcTimestamp began, Origin origin, NodeId node)
     }
   }
 
-  /** The cause of the versions that this transaction writes in two phases. */
+  /**
+   * What each row version records as the reason for its write, if this transaction commits in two
+   * phases: the commit time and this id.
+   */
   public RowVersion.CauseOf committedAt(HlcTimestamp time) {
     return new RowVersion.CauseOf(Cause.TRANSACTION, write(new ByteWriter().hlc(time)).toBytes());
   }

@@ -20,10 +20,11 @@ import java.util.TreeMap;
  * empty if the table was not restored
  * @param copy distinguishes the restored tables of one root; 0 for the root itself
  * @param computedFields the stored fields whose values a rewrite has replaced or removed, each with
- * the id that the table had before the last such rewrite
- * @param hasErasedRows whether this table is dropped and kept, and a successor has erased rows
+ * the id that the table had before the last such rewrite. A rewrite gives a table a new id
+ * @param hasErasedRows whether this table is dropped but kept for an undrop, and may still have
+ * rows that were erased in a table that has replaced it. Its undrop is then refused
  * @param awaitsDefinition whether a restore has created this table of SQL without its definition,
- * which it adds after the last row
+ * which the restore adds after the last row
  */
 public record Ancestry(
     String root,
@@ -65,8 +66,8 @@ public record Ancestry(
   }
 
   /**
-   * The numbers of the other copies that are in use. An erasure in the table spares these copies
-   * and the tables that they have replaced.
+   * The numbers of the other copies that are in use, which means neither dropped nor hidden. An
+   * erasure in the table spares these copies and the tables that they have replaced.
    */
   public static List<Long> sparedBy(TableSpec table, List<TableSpec> relatives) {
     return new SqlTables(relatives)

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * The wall clock that the process of a server sees. Drills set it with libfaketime, which must be
- * loaded when the process starts; time differences stay right. Other processes are not affected.
+ * loaded when the process starts. The process's monotonic clock is not changed, so its measured
+ * durations stay right. Other processes are not affected.
  */
 public final class ServerClock {
   /** Environment variable with the path of the library, if it is at another place than usual. */

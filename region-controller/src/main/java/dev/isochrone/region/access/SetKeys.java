@@ -8,8 +8,9 @@ import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Optional;
 
 /**
- * Replaces the region's keys. Refused unless they follow the present ones. Controllers of the first
- * release can't read this command.
+ * Replaces the keys that encrypt the region's disks. Refused unless they are a valid next version
+ * of the present ones, so of two concurrent changes only the first succeeds. Controllers of the
+ * first release can't read this command.
  */
 public record SetKeys(RegionKeys keys) implements RegionDirectoryCommand.Feature {
   @Override

@@ -74,8 +74,9 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Whether another table in use has the same first id, as a restored copy does. Subjects name a
-   * table by its first id, so they would cover both tables.
+   * Whether another table in use has the same first id, as a restored copy does. A load gives a
+   * table a new id, and its <b>first id</b> is the one that it had before. Subjects name a table by
+   * its first id, so they would cover both tables.
    */
   private static boolean isCopy(TableSpec other, TableSpec table) {
     return other.firstId() == table.firstId()

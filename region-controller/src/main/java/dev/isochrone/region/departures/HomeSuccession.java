@@ -30,7 +30,8 @@ import java.util.TreeSet;
  *
  * <p>A table's <b>home rule</b> gives each row a home, for example NL to eu-west and US to us-east.
  * A <b>scope</b> is a set of rows that moves together: one key, one value of the home column, or
- * all rows that the rule gives to one region. A {@link MovedScope} overrides the rule for a scope.
+ * all rows that the rule gives to one region. A {@link MovedScope} overrides the rule for a scope,
+ * and is found by its <b>token</b>, a hash of the scope.
  *
  * <p>A rule can't name a removed region. So if eu-west is removed, the rule gives NL to a
  * replacement, here us-east, and those rows join the scope of us-east. Rules by hash and by
@@ -44,7 +45,9 @@ public final class HomeSuccession {
   private final GlobalDirectoryState state;
   private final Directory directory;
   private final HomeScopes scopes;
+  /** The regions that are removed. */
   private final List<Region> ending;
+  /** The next home version, which becomes the home epoch of each scope that moves. */
   private final int version;
 
   /**
@@ -87,11 +90,14 @@ public final class HomeSuccession {
   }
 
   /**
-   * Corrects a plan of copies for the tables whose moved homes send rows elsewhere. The plan
-   * expects the rows of a removed region at its heir, or where the rule spreads them. In a
-   * corrected table, every region that has any rows gets all rows, as far as residency allows.
+   * Corrects a plan of copies for the tables whose moved homes send rows elsewhere. Such a plan
+   * records, for each home of a table with a limited number of copies, the <b>holders</b> that have
+   * its rows, and the <b>learners</b> that get them during a departure. The plan expects the rows
+   * of a removed region at its heir, or where the rule spreads them. In a corrected table, every
+   * region that has any rows gets all rows, as far as residency allows.
    *
-   * @param hasEnded whether those regions have got the rows, and so are holders instead of learners
+   * @param hasEnded whether the departures have ended, so that those regions have got the rows, and
+   * are holders instead of learners
    */
   CopyPlan correct(CopyPlan plan, boolean hasEnded) {
     SortedMap<Integer, SortedMap<Region, CopyPlan.Entry>> byTable = new TreeMap<>(plan.byTable());

@@ -149,6 +149,10 @@ public record MovedHomes(
     return new MovedHomes(versions.next(), byTable, history);
   }
 
+  /**
+   * Raises the home version by this many without a move, for example after a restore of the
+   * directory.
+   */
   MovedHomes skipping(int count) {
     return with(
         new HomeVersions(

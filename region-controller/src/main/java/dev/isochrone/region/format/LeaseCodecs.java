@@ -6,7 +6,10 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.LeasePolicy;
 import java.time.Duration;
 
-/** Encodes the policy of region leases. */
+/**
+ * Encodes the policy of region leases, for the log and the state of the global directory. The
+ * constants are the first bytes of the commands {@code SetLeases} and {@code EnforceLeases}.
+ */
 final class LeaseCodecs {
   static final int SET_LEASES = 30;
   static final int ENFORCE_LEASES = 31;

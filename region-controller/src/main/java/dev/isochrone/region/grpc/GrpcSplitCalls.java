@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls {@code isochrone.internal.v1.Splits}. Thread-safe; never blocks. */
+/**
+ * Calls {@code isochrone.internal.v1.Splits} at a node. Before a split or merge, a controller asks
+ * a partition's leader there to prepare no transactions for some seconds. The result is empty on
+ * success, once the partition has no prepared transaction left. Thread-safe; never blocks.
+ */
 public record GrpcSplitCalls(Channels channels) implements SplitCalls {
   @Override
   public CompletableFuture<Optional<Refusal>> pausePrepares(

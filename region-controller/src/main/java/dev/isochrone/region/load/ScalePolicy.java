@@ -31,8 +31,9 @@ final class ScalePolicy {
   /**
    * The advice for a zone, and the change that is pending.
    *
-   * @param direction 1 if all reports since that time have asked for more nodes, -1 for fewer, else
-   *     0
+   * @param advised the number of nodes
+   * @param direction 1 if all reports since {@code sinceNanos} have asked for more nodes, -1 for
+   * fewer, else 0
    */
   private record Trend(int advised, int direction, long sinceNanos, String reason) {}
 
@@ -80,6 +81,13 @@ final class ScalePolicy {
     return advice;
   }
 
+  /**
+   * Updates a zone's trend with its present demand.
+   *
+   * @param usable how many nodes of a zone can get rows. Without automatic splits, the existing
+   * partitions limit that
+   * @param isCopying whether replicas of the region are being moved
+   */
   private Trend follow(Trend trend, ZoneDemand demand, int usable, boolean isCopying, long nanos) {
     // A copy adds load that will end, so only the disks count meanwhile. They must count, because a
     // region whose data grows may copy all the time.

@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How long the next moves of tenants must wait: each tenant has a cool-down after its move, and
- * each table a limit of moves per hour. The directory has no record of the moves of tenants, so the
- * controller keeps these times in memory. Not thread-safe.
+ * How long the next moves of tenants must wait, in tables whose rows follow their users: the
+ * controller moves a tenant to the region that writes it most. Each tenant has a cool-down after
+ * its move, and each table a limit of moves per hour, over which its moves are spread evenly. The
+ * directory has no record of the moves of tenants, so the controller keeps these times in memory.
+ * Not thread-safe.
  */
 final class TenantPauses {
-  // When the pauses end, by the ids of tables and by the tokens of tenants.
+  // When the pauses end, in the callers' nanoseconds, by the ids of tables and by the tokens of
+  // tenants. A token is a hash of the tenant's key.
   private final Map<Integer, Long> tables = new HashMap<>();
   private final Map<Bytes, Long> tenants = new HashMap<>();
 

@@ -51,7 +51,10 @@ import java.util.stream.Collectors;
  * @param time for the history of homes
  */
 record NextPlacement(GlobalDirectoryState state, Instant time) {
-  /** The tables that the order concerns. If it names one, that is the first. */
+  /**
+   * The tables that the order concerns. If it names a table, that is the first, followed by its
+   * <b>companions</b>, which move with it: for example its indexes and sequences.
+   */
   List<TableSpec> tables(RelocationOrder order) throws RefusedException {
     if (order instanceof RelocationOrder.OfDomain change) {
       DomainName name = change.domain().name();
@@ -74,6 +77,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     return new Companions(state, table).all(order);
   }
 
+  /** The validated directory after the order; throws if the order is refused. */
   GlobalDirectoryState of(RelocationOrder order) throws RefusedException {
     List<TableSpec> tables = tables(order);
     try {
@@ -207,6 +211,10 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     return changed;
   }
 
+  /**
+   * Turns the moved scope of all rows that name the leaving region into a moved value with the same
+   * home. Refuses if those rows still have their home in that region.
+   */
   private GlobalDirectoryState withValue(
       GlobalDirectoryState changed, TableSpec table, Region leaving) throws RefusedException {
     ScopeId value = scopes().value(table, leaving.name());
@@ -252,6 +260,10 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
         scope, to, state.homes().versions().next().current(), MoveReason.OPERATOR, time, List.of());
   }
 
+  /**
+   * Adds the scopes at the next home version, each with an entry in the history of homes. The entry
+   * names the regions that lose the rows by this move, or else the home itself.
+   */
   private GlobalDirectoryState withMoved(GlobalDirectoryState changed, List<MovedScope> moved) {
     if (moved.isEmpty()) {
       return changed;

@@ -48,7 +48,11 @@ final class AuditFiles {
   /** Whether a failed write may have left bytes behind the end. */
   private boolean mayHaveTornTail;
 
-  /** The first record that the last {@code Log/Trim} keeps. */
+  /**
+   * The first record that is kept according to the last {@code Log/Trim}, the audit record that
+   * announces the removal of a file. So a deletion that fails is not announced again at each
+   * attempt.
+   */
   private long trimmedBefore;
 
   /** Touches no file. {@link #recover} must succeed before anything is written. */
@@ -117,6 +121,8 @@ final class AuditFiles {
         to = before;
       }
     }
+    // Each damaged line has used up a number, and the name of the newest file shows that the
+    // numbers before it were used.
     long sequence = Math.max(last.sequence() + damaged, newest - 1);
     if (sequence > last.sequence()) {
       repairs.add(

@@ -29,8 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC service {@code isochrone.v1.Audit}. It reads files on one thread with a short queue, and
- * returns none of the node's bytes before they are synced. The thread ends when it is idle.
+ * The gRPC service {@code isochrone.v1.Audit}, by which a client downloads this node's audit log in
+ * pages. The log's records are numbered lines, and each file is known by the sequence number of its
+ * first record. A position names a file and an offset in it, and also the file and offset at which
+ * the download ends.
+ *
+ * <p>The service reads files on one thread with a short queue, and returns none of the node's bytes
+ * before they are synced. The thread ends when it is idle.
  */
 public final class AuditService extends AuditGrpc.AuditImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AuditService.class);
@@ -130,6 +135,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
         .setChain(end.head().chain())
         .setLastSequence(end.head().sequence())
         .setLastHash(end.head().hash());
+    // Records name row keys only by hashes. A client that searches for a key learns its hash here.
     if (!request.getKeyDigest().isEmpty()) {
       answer.setKeyHash(log.hasher().hash(ProtoBytes.fromProto(request.getKeyDigest())));
     }

@@ -14,16 +14,20 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /**
- * The keys of a region as its directory stores them: wrapped.
+ * The keys that encrypt the disks of a region, as its directory stores them: <b>wrapped</b>, that
+ * is, encrypted with a key that is kept outside the cluster. A key is first added, later activated
+ * as the <b>primary</b> one, and finally retired when no disk needs it. "Primary key" here has
+ * nothing to do with tables.
  *
  * @param version counts their changes from 1
+ * @param wrappingKey names the key that wraps them
  * @param wrapped by number; the numbers have no gaps, and are never reused
  * @param primary the key that encrypts new bytes; {@link Keyring#PLAIN} before the first one does
  */
 public record RegionKeys(
     long version, WrappingKeyUri wrappingKey, SortedMap<Integer, Bytes> wrapped, int primary) {
 
-  /** A start unwraps each key with a call of its own. */
+  /** Limited, because a node that starts unwraps each key with a call of its own. */
   public static final int KEYS_MAX = 100;
 
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a region", 1);

@@ -29,10 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Unwraps the data keys that a node needs, in the background, and holds them in memory only. A key
- * that fails is tried again, less and less often. A key that the node has is unwrapped again
- * regularly, so that the loss of its wrapping key shows while the rows can still be read.
- * Thread-safe; only methods that say so block.
+ * Unwraps the data keys that a node needs, in the background, and holds them in memory only. Each
+ * subject has a <b>data key</b>, which encrypts its rows. The directory has that key only in
+ * encrypted form, <b>wrapped</b> by a key that is kept elsewhere, for example in a key service. A
+ * subject is <b>wanted</b> if it is not erased, and this node may hold its rows.
+ *
+ * <p>A key that fails is tried again, less and less often. A key that the node has is
+ * <b>checked</b> by unwrapping it again regularly, so that the loss of its wrapping key shows while
+ * the rows can still be read. Thread-safe; only methods that say so block.
  */
 public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SubjectKeyring.class);
@@ -57,6 +61,10 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
 
   private final Map<Long, SubjectKey> keys = new ConcurrentHashMap<>();
+  /**
+   * Why the last attempt failed, by subject id. The node may still have the key from an earlier
+   * one.
+   */
   private final Map<Long, String> problems = new ConcurrentHashMap<>();
 
   /** The next attempt for each wanted subject. */
@@ -128,6 +136,10 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     }
   }
 
+  /**
+   * Replaces the subject's next attempt by one after {@code delay}. If that attempt fails, the
+   * following one comes {@code retryDelay} later.
+   */
   @GuardedBy("this") private void schedule(Subject subject, Duration delay, Duration retryDelay) {
     Runnable attempt = () -> load(subject, retryDelay);
     cancel(
@@ -205,9 +217,11 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   }
 
   /**
-   * Returns whether a key exists under the name of the subject's wrapping key. Blocks.
+   * Returns whether a key exists under the name of the subject's wrapping key. It finds out by
+   * wrapping a dummy byte. Blocks.
    *
-   * @throws WrappingKeyException its service or directory does not tell
+   * @throws WrappingKeyException the key service, or the file system's directory of keys, does not
+   * tell
    */
   public boolean wrappingKeyExists(Subject subject) throws WrappingKeyException {
     try {

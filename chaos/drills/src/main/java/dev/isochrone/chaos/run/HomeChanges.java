@@ -61,6 +61,7 @@ final class HomeChanges implements AutoCloseable {
   private final StepKills stepKills;
   private final Consumer<CheckResult> checkResults;
   private @Nullable IsochroneClient client;
+  /** How many splits the drill has ordered. It also chooses the next partition to split. */
   private int splits;
 
   /** Calls that an operator makes through a client, such as a move. */
@@ -86,7 +87,10 @@ final class HomeChanges implements AutoCloseable {
     this.checkResults = checkResults;
   }
 
-  /** Begins a change, and returns its end. */
+  /**
+   * Begins a change. The result runs when the fault's time is over: it undoes a move or a setting,
+   * and waits for the end of a failover, split or merge.
+   */
   Nemesis.FaultRemoval begin(Fault.ChangeHomes change) throws IOException, InterruptedException {
     return switch (change) {
       case Fault.MoveRows move -> {
@@ -188,6 +192,8 @@ final class HomeChanges implements AutoCloseable {
           return () -> {
             awaitEnd(region);
             // Without a lease, a region that runs serves until it hears of the failover.
+            // From fencedNanos on, the failed region must not serve new requests. Without a lease,
+            // a region that runs serves until it hears of the failover.
             long fencedNanos =
                 isDown || preview.lease().isPresent() ? orderedNanos : params.ticker().nanos();
             for (FailoverPreview.TableChange table : preview.tables()) {
@@ -374,6 +380,7 @@ final class HomeChanges implements AutoCloseable {
     return answer;
   }
 
+  /** Gives an order through the shared client. Unlike in {@code check}, a refusal throws. */
   private <T> T order(String what, Order<T> order) throws IOException {
     try {
       if (client == null) {

@@ -32,7 +32,8 @@ record WriteGaps(long nanos, long withoutMajorityNanos) {
   /**
    * Measures the writes to the rows of a region.
    *
-   * @param home the region A, which has all rows of the load {@code registers}
+   * @param home the drill's first region, A. It is the home of all rows of the workload {@code
+   * registers}, and of its own key in the workload {@code inserts}
    * @param fromNanos ignores earlier writes
    * @param toNanos ignores later writes
    */

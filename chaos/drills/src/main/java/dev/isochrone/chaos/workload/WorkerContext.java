@@ -11,12 +11,18 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** Name, region, random generator and recorder of one worker. Not thread-safe. */
+/**
+ * One worker of a drill: a simulated client that sends one operation after another. It has the
+ * worker's number, region and random generator, and records each operation in the history that the
+ * checkers read. Not thread-safe.
+ */
 final class WorkerContext {
+  /** The worker's number, which the history calls its process. */
   private final int process;
   private final RecordingExecutor executor;
   private final RandomGenerator random;
   private Region region;
+  /** The name of its session in the history; empty until the first {@code moveTo}. */
   private String session = "";
   private int values;
 

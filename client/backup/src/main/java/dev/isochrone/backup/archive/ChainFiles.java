@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files of a {@link Chain}. They are numbered, so a manifest stores only their counts, and
- * stays small however many there are.
+ * The files of a {@link Chain}, which is the part of a backup that has a table's rows as of one
+ * moment and their later changes. The files are numbered, so the backup's manifest stores only
+ * their counts, and stays small however many there are.
  *
  * <p>A file's name also has the id of its writer, the run of the backup process that wrote it. So a
  * process that another one has replaced can't put a file into the chain.
  *
+ * @param runs the chain's own files, in their order
  * @param bytes the total size of the chain's own files
- * @param earlier files of another chain that come first. Only a {@link Branch} that is being
- * restored has any
+ * @param earlier the names of files of another chain that come first. Only a {@link Branch} that is
+ * being restored has any. A branch continues a chain with the changes of the healthy homes while
+ * other homes are away
  */
 public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
   static final ChainFiles NONE = new ChainFiles(List.of(), 0);
@@ -37,6 +40,7 @@ public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
     return runs.stream().mapToInt(Run::count).sum();
   }
 
+  /** These files and one more, which this writer has written. */
   ChainFiles plus(long writer, int fileBytes) {
     List<Run> all = new ArrayList<>(runs);
     boolean continues = !all.isEmpty() && all.get(all.size() - 1).writer == writer;
@@ -44,6 +48,7 @@ public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
     return new ChainFiles(all, bytes + fileBytes);
   }
 
+  /** The names of all files in their order, given the id of the chain. */
   List<String> names(int chain) {
     List<String> names = new ArrayList<>();
     for (Run run : runs) {

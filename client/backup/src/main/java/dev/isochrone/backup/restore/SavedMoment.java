@@ -29,7 +29,12 @@ import java.util.stream.Collectors;
 
 /**
  * The tables in the backups as of one moment. It resolves the names of a {@link RestoreOrder} to
- * these tables, adds the objects that they need, and finds the chain with the rows of each. Pure.
+ * these tables, adds the objects that they need, and finds the chain with the rows of each. A
+ * <b>chain</b> is a table's rows as of one moment, followed by their changes. Pure.
+ *
+ * <p>Each residency domain has its own backup, so there can be several. The rows of one table in
+ * one backup are a <b>part</b>. An order is <b>whole</b> if it names no tables, and so restores
+ * all.
  *
  * <p>A table that the order restores under another name, with {@code --as}, is a <b>copy</b>. A
  * <b>hole</b> is a span of moments for which the backup lacks a table's rows or definition.
@@ -129,6 +134,9 @@ final class SavedMoment {
   /**
    * Chooses the parts of the order's tables, and of the objects that these tables need and the
    * cluster lacks.
+   *
+   * @param marks the progress of earlier restores. Tables that an interrupted run of this restore
+   * has created don't count as present
    */
   Selection select(Directory cluster, List<RestoreMark> marks)
       throws BackupException, HoleException {

@@ -34,7 +34,10 @@ final class Encodings {
 
   private Encodings() {}
 
-  /** Returns the encoding that a byte order mark shows, or the zeros of ASCII in UTF-16. */
+  /**
+   * Returns the encoding that the first bytes of a file show: by a byte order mark, or by the zero
+   * bytes that ASCII characters have in UTF-16.
+   */
   static Optional<Charset> ofStart(byte[] start, int length) {
     String bytes = new String(start, 0, Math.min(4, length), ISO_8859_1);
     if (bytes.matches("(?s)\\xFF\\xFE.*|([^\\x00]\\x00){2}")) {

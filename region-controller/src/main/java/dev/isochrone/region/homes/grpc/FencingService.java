@@ -30,7 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The gRPC service {@code isochrone.internal.v1.Fencing}; delegates to {@link RegionFailovers}.
+ * The controller's gRPC methods for failovers, failbacks and region leases, including the service
+ * {@code isochrone.internal.v1.Fencing}, at which nodes renew their leases. It delegates to {@link
+ * RegionFailovers}.
  *
  * @param voters the controllers that vote in the global directory
  */
@@ -63,7 +65,11 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
         this::toAnswer);
   }
 
-  /** A probe that asks controllers what they can read, which each one answers by itself. */
+  /**
+   * A probe that finds out within a second whether any of some controllers answers. It asks them
+   * which formats they can read, only because each controller answers that by itself, without a
+   * leader.
+   */
   public static RegionFailovers.Probe probe(Channels channels) {
     return controllers -> {
       CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -95,7 +101,12 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
     }
   }
 
-  /** The answer names the voters even without a grant, so that the node learns whom to ask. */
+  /**
+   * The answer names the voters even without a grant, so that the node learns whom to ask.
+   *
+   * @param renewal if granted, the home version of the region's last failover, which the node's
+   * directory must have before it serves; 0 if there was none
+   */
   private RenewLeaseAnswer toAnswer(Outcome<Integer> renewal) {
     RenewLeaseAnswer.Builder answer = RenewLeaseAnswer.newBuilder();
     voters.get().forEach(voter -> answer.addVoter(EndpointWire.toProto(voter)));

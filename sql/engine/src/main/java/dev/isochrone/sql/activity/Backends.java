@@ -3,8 +3,10 @@ package dev.isochrone.sql.activity;
 import java.util.List;
 
 /**
- * The backends of all nodes and users. Calls block for a bounded time, and throw {@code
- * SqlException}.
+ * Asks the nodes of the cluster for their backends, of all users, for views such as {@code
+ * pg_stat_activity}. A <b>backend</b> is a session of SQL, or a transaction without a known
+ * session. A session's <b>pid</b> identifies it to clients, like PostgreSQL's process id. Calls
+ * block for a bounded time, and throw {@code SqlException}.
  */
 public interface Backends {
   /**
@@ -15,7 +17,8 @@ public interface Backends {
   record Listing(List<Backend> backends, List<String> failures) {}
 
   /**
-   * The statements that the nodes have observed.
+   * The statements that the nodes have run, each with the number of its successful calls at one
+   * node.
    *
    * @param failures one text for each node that has not answered
    */
@@ -37,9 +40,11 @@ public interface Backends {
   Observed statementsIn(int database, boolean asksOtherRegions);
 
   /**
-   * Signals a session if the caller may. Returns false if the session has ended.
+   * Signals a session, for example to cancel its statement, if the caller may. Returns false if the
+   * session has ended.
    *
-   * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs {@code operate}
+   * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs the cluster's
+   * right {@code operate}
    */
   boolean signal(Backend session, Signal signal, boolean isPermitted);
 }

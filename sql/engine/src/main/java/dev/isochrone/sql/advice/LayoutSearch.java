@@ -19,8 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Searches the cheapest <b>layout</b>, which is a {@code Choice} for each table. It uses iterated
- * local search, and starts from the guess that the schema suggests.
+ * Searches the cheapest <b>layout</b>, which is a {@code Choice} for each table of where its rows
+ * live, to advise the user. The cost is mainly the round trips between regions that the workload's
+ * statements would take. It uses iterated local search, and starts from the <b>guess</b>: the
+ * choices that the schema suggests.
+ *
+ * <p>A table has one home, is global, or has homes by row. With homes by row, each row has its own
+ * home ({@code BY_ROW}), or the table <b>follows</b> a parent table ({@code HOME_OF}): each row
+ * lives with the row to which it refers. Tables are named by their OIDs.
  *
  * <p>A <b>descent</b> changes one table at a time while that lowers the cost. It can't build or
  * dissolve a tree of tables that follow each other, because half a tree costs more than none. So
@@ -80,7 +86,10 @@ public final class LayoutSearch {
     neighbours.put(other, one);
   }
 
-  /** Returns the choices by OID. */
+  /**
+   * Returns the choices by OID. It ignores the statements that only write <b>seeded</b> tables,
+   * whose few writes have merely filled them.
+   */
   public static Map<Integer, Choice> run(Workload workload, Runnable checkCancelled) {
     return new LayoutSearch(workload.withoutSeeds(), checkCancelled).search();
   }
@@ -156,7 +165,7 @@ public final class LayoutSearch {
   /**
    * Gives each table its best choice, and looks at the neighbours of each changed table again.
    *
-   * @param held the OID of a table that it does not look at; 0 for none
+   * @param held the OID of a table whose choice must stay as it is; 0 for none
    */
   private Layout descend(Layout from, Collection<Integer> tables, int held) {
     Layout best = from;

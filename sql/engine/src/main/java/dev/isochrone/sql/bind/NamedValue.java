@@ -5,8 +5,9 @@ import dev.isochrone.sql.plan.Scalar;
 import java.util.List;
 
 /**
- * A column of a query or of an item of {@code FROM}. The numbers are 0 unless it is a plain column
- * of a table.
+ * A column of a query or of an item of {@code FROM}: its name, and the expression that gives its
+ * value. For a plain column of a table, {@code tableOid} and {@code columnNumber} say which one it
+ * is; otherwise both are 0.
  */
 public record NamedValue(String name, Scalar value, int tableOid, int columnNumber) {
   NamedValue(String name, Scalar value) {

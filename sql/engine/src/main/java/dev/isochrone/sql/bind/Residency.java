@@ -38,9 +38,10 @@ public final class Residency {
   }
 
   /**
-   * Refuses a function's read of a table if its conditions could take values of these sources out
-   * of their domain. The read is safe if the table is within that domain, is read locally, or has
-   * only homes that the source or this node has, too.
+   * Refuses a function's read of a table if the read's conditions could take values of these
+   * sources out of their domain. The sources are the resident tables whose values may be in the
+   * variables of the running functions. The read is safe if the table is within that domain, is
+   * read locally, or has only homes that are also homes of the source or this node's region.
    */
   public static void requireNear(Collection<Table> sources, Table read, Store store) {
     for (Table source : sources) {
@@ -79,8 +80,9 @@ public final class Residency {
   }
 
   /**
-   * Among the tables that a statement reads, the OIDs of those that must not be sent values from
-   * the others.
+   * The OIDs of those tables of a statement that are stored outside the domain of another table
+   * that it reads. The planner must not send them values from the others, as the keys of a lookup
+   * would be.
    */
   static Set<Integer> distant(List<Table> reads) {
     List<Table> resident = reads.stream().filter(table -> !domains(table).isEmpty()).toList();

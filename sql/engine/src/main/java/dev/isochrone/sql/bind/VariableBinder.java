@@ -69,7 +69,8 @@ final class VariableBinder {
 
   /**
    * Presents a row variable like an item of {@code FROM}, so that {@code name.*} expands to its
-   * fields. The {@code CASE} is the range's presence, which is null if the variable is null.
+   * fields. Each {@link Range} has an expression that is null exactly if it has no row, as after an
+   * outer join. Here that is {@code CASE WHEN row IS DISTINCT FROM NULL THEN true END}.
    */
   static Range range(String name, Scalar row) {
     if (row.type().fields().isEmpty()) {

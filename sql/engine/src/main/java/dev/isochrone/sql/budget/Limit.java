@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a role or a database can be limited in, at each node. Each limit is a stored setting. */
+/**
+ * What a role or a database can be limited in, at each node: connections, statements that run at
+ * once, memory, and the size of temporary files. Each limit is a stored setting.
+ */
 public enum Limit {
   CONNECTIONS("isochrone.connection_limit"),
   STATEMENTS("isochrone.statement_limit"),

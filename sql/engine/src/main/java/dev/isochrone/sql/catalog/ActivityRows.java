@@ -108,6 +108,10 @@ final class ActivityRows {
     return graph(context).backends().stream().filter(each -> canSee.test(each.user())).toList();
   }
 
+  /**
+   * The backends of all nodes, and who waits for whom. The nodes are asked only once for each
+   * statement, so that the views which it joins agree.
+   */
   private static WaitGraph graph(Context context) {
     return context.activity().backends(() -> askNodes(context));
   }

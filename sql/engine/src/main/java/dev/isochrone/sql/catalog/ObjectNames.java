@@ -23,8 +23,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Translates between OIDs and names. A name is printed with its schema only if the search path
- * would not find it. An OID that the session may not see is printed as a number.
+ * Translates between OIDs and names, for the types {@code regclass}, {@code regtype}, {@code
+ * regproc} and the like. A parameter {@code regTypeOid} says which of these types is meant. A name
+ * is printed with its schema only if the search path would not find it. An OID that the session may
+ * not see is printed as a number.
  */
 record ObjectNames(Visible visible) {
   /** Fails if nothing has the name. */
@@ -84,10 +86,12 @@ record ObjectNames(Visible visible) {
     return Optional.of((long) visible.namespace(name(text).toString())).filter(oid -> oid != 0);
   }
 
+  /** Whether the search path finds this relation by its name alone. */
   boolean isOnPath(String schema, String relation) {
     return firstOnPath(each -> relation(each, relation).isPresent()).equals(Optional.of(schema));
   }
 
+  /** Whether the search path finds this type by its name alone. */
   boolean isOnPath(Type type) {
     String name =
         visible
@@ -111,7 +115,10 @@ record ObjectNames(Visible visible) {
         : Names.quote(visible.schemaOf(type)) + "." + printed;
   }
 
-  /** A stored expression with the schemas that the session's search path makes necessary. */
+  /**
+   * A stored expression with the schemas that the session's search path makes necessary. Its
+   * unqualified names are taken to mean objects in {@code public}.
+   */
   String respell(String text) {
     return respell(text, List.of(Schema.PUBLIC));
   }

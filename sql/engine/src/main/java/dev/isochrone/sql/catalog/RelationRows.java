@@ -14,8 +14,18 @@ import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of {@code pg_catalog} about relations and their columns. */
+/**
+ * Fills the tables and views of {@code pg_catalog} about relations and their columns. Each method
+ * that takes {@code (visible, rows)} adds the rows of one of them, for the objects that the session
+ * may see: {@code classes} fills {@code pg_class}, {@code attributes} fills {@code pg_attribute},
+ * {@code defaults} fills {@code pg_attrdef}, and so on.
+ *
+ * <p>While pg_dump reads the catalog, {@link DumpForm} changes some values so that the script suits
+ * both PostgreSQL and Isochrone, and {@link DumpGaps} makes a dump fail that would silently lack
+ * something.
+ */
 final class RelationRows {
+  /** The OID of PostgreSQL's access method {@code heap}. */
   private static final int HEAP = 2;
 
   private RelationRows() {}
@@ -54,7 +64,7 @@ final class RelationRows {
     }
   }
 
-  /** Indexes and sequences follow their table. */
+  /** Whether a relation is unlogged. An index or owned sequence is so if its table is. */
   private static boolean isUnlogged(Visible visible, RelationEntry entry) {
     return visible
         .tableOfPart(entry.oid())

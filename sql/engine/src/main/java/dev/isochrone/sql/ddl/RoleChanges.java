@@ -43,12 +43,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Creates, alters and drops roles, and changes their memberships. {@link AccessStatements} explains
- * the parameters.
+ * Creates, alters and drops roles, and changes their memberships.
  *
  * <p>A role is <b>declared</b> if {@code CREATE ROLE} has made it. Other roles are callers that the
  * cluster knows from outside SQL, with grants of their own. Passwords are kept with the users of
  * the cluster, so they change only after the transaction has committed.
+ *
+ * <p>The memberships of a role are a map from each role of which it is a member to whether it has
+ * the admin option there.
+ *
+ * @param edit the changes of the schema that this statement makes
+ * @param checkAlone refuses the statement with this description in a transaction block
+ * @param configure applies a {@code SET} or {@code RESET} to stored settings
  */
 record RoleChanges(
     Edit edit,
@@ -123,6 +129,7 @@ record RoleChanges(
         new HashSet<>(statement.isNew() ? Set.of(RoleAttribute.INHERIT) : old.attributes());
     attributes.removeAll(statement.attributes().keySet());
     attributes.addAll(Maps.filterValues(statement.attributes(), isOn -> isOn).keySet());
+    // Whether the statement says NOSUPERUSER.
     boolean isDemoted = !statement.attributes().getOrDefault(RoleAttribute.SUPERUSER, true);
     boolean hasWiderRights = edit.store().isOn(FormatFeature.WIDER_RIGHTS);
     put(
@@ -187,8 +194,9 @@ record RoleChanges(
     if (HASHED.matcher(password).matches()) {
       throw SqlException.notSupported("a password that is hashed already");
     }
-    // The role gets a new id, which is harmless because nothing refers to a role by its id. If the
-    // committed schema has that id, this statement was not rolled back.
+    // The password may only be set if this statement survives until the commit. So the role gets a
+    // new id, which is harmless because nothing refers to a role by its id. If the committed schema
+    // has that id, this statement was not rolled back.
     long id = context.random() | 1;
     SqlObject role = edit.schema().role(name).orElseThrow();
     edit.put(role.spec(), role.definition().withId(id));
@@ -308,7 +316,11 @@ record RoleChanges(
         .forEach(member -> changeMemberships(member.name(), all -> all.remove(name)));
   }
 
-  /** Drops the cluster's user or role of this name once the transaction has committed. */
+  /**
+   * Drops the cluster's user or role of this name once the transaction has committed. If SQL had a
+   * definition of the role, its absence from the committed schema shows that this statement was not
+   * rolled back. Without one nothing would show that, so the statement must not be in a block.
+   */
   private void dropCaller(String name) {
     StoreAccess access = edit.store().access();
     if (access.policy().users().containsKey(name) || access.policy().roles().contains(name)) {

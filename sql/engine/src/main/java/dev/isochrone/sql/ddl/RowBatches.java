@@ -15,8 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes over all rows of a table, and reports the progress. A pass has a name such as "index
- * build", under which {@code isochrone status} lists it.
+ * Reads all rows of a table in batches for DDL, gives each batch to an action, and reports the
+ * progress. One such reading is a <b>pass</b>. The parameter {@code what} is its name, such as
+ * "index build", under which {@code isochrone status} lists it. A pass <b>gives way</b> by resting
+ * for a moment if the node has other requests.
  */
 final class RowBatches {
 
@@ -39,7 +41,7 @@ final class RowBatches {
 
   /**
    * Passes over a table as the next statement of a transaction. Writers wait for that transaction,
-   * so the pass never rests.
+   * so the pass never gives way.
    */
   static void forEach(
       Context context,
@@ -66,7 +68,8 @@ final class RowBatches {
   /**
    * Passes over these rows.
    *
-   * @param afterBatch calls {@link RowProgress#giveWay} if no request waits for the pass
+   * @param afterBatch should call {@link RowProgress#giveWay}, unless requests wait for the pass to
+   * end
    */
   static void forEach(
       Context context,

@@ -40,6 +40,10 @@ final class Tuning {
         tune.options());
   }
 
+  /**
+   * Marks the index with this name as the one to cluster the table on, and removes the mark from
+   * all others.
+   */
   static void cluster(Edit edit, Table table, Optional<String> name) {
     if (name.isPresent()
         && table.allIndexes().stream().noneMatch(index -> index.name().equals(name.get()))) {
@@ -70,6 +74,7 @@ final class Tuning {
   private static void set(Edit edit, Table table, int subject, List<Option> options) {
     SqlObject object = edit.current(table).object();
     ObjectDefinition changed = Hints.set(object.definition(), subject, options);
+    // A definition keeps its hints in the same map as its comments.
     if (!changed.comments().equals(object.definition().comments())) {
       edit.put(object.spec(), changed);
     }

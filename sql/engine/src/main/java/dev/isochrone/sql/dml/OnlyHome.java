@@ -31,13 +31,16 @@ import java.util.stream.Stream;
  * The gateway can then forward the statement there, and pay one round trip instead of one for each
  * lookup, lock and step of the commit. It reads no row.
  *
- * <p>For a table with homes by row, the plan can't tell where the rows are. The caller learns that
- * by a search, and then asks {@code followsRowsTo}.
+ * <p>The caller first asks {@code ofPlan}. For a table with homes by row, the plan can't tell where
+ * the rows are. The caller then begins to run the statement, learns their home by a search, and
+ * asks {@code followsRowsTo}.
  */
 public final class OnlyHome {
   private final Command command;
   private final Execution run;
+  /** The command itself, or its parts if it has writes in a {@code WITH} clause. */
   private final List<Command> parts;
+  /** The tables that the parts read or write. */
   private final List<TableScan> scans = new ArrayList<>();
 
   /** For an {@code EXPLAIN}, it looks at the explained statement. */
@@ -153,7 +156,11 @@ public final class OnlyHome {
 
   /**
    * Whether the statement would need no other region if it ran in {@code home}, and gains by
-   * running there.
+   * running there. A write always gains. The home of a sequence does not count if the gateway draws
+   * the ids and sends them along.
+   *
+   * @param areRowsThere whether to assume that {@code home} has the rows which the statement names
+   * in tables with homes by row
    */
   private boolean fits(Region home, boolean areRowsThere) {
     Store store = run.context().store();
@@ -183,8 +190,10 @@ public final class OnlyHome {
   }
 
   /**
-   * Whether a query looks rows up, and needs several round trips for that. A query that only scans
-   * whole tables is not forwarded, because its fragments run at the partitions anyway.
+   * Whether a query looks rows up, and needs several round trips for that. Reading the first rows
+   * of an index order, as a {@link Shortcut} does for {@code ORDER BY ... LIMIT}, counts as a
+   * lookup. A query that only scans whole tables is not forwarded, because those parts of its plan
+   * run at the partitions anyway.
    */
   private boolean isSlowLookup(List<RegionNeeds.Need> needs) {
     return needs.stream().mapToInt(RegionNeeds.Need::roundTrips).sum() > 1

@@ -28,7 +28,10 @@ public interface Command {
     return CallSite.Effect.NONE;
   }
 
-  /** The weak level that the option {@code consistency} of its tables allows. */
+  /**
+   * The read level that the option {@code consistency} of its tables chooses, if all of them allow
+   * reads of local copies, which can be behind. Empty if the query can't use such a level.
+   */
   default Optional<ReadLevel> tableLevel(Store store) {
     return Optional.empty();
   }

@@ -3,7 +3,12 @@ package dev.isochrone.sql.plan;
 import java.util.List;
 import java.util.Set;
 
-/** A node with one input, whose slots it passes on unless it says otherwise. */
+/**
+ * An operator of a query plan that has one input, such as a filter. Operators hand over the values
+ * of a row in {@link ValueSlot}s, which are unrelated to the slots of partitions. By default, a
+ * stage's output slots are those of its input, and it reads only the slots that its own expressions
+ * name.
+ */
 public interface Stage extends Node {
   Node input();
 

@@ -33,6 +33,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Locks the rows of a table as PostgreSQL does. The store locks keys, also those without a row, so
  * this class gives back the locks that PostgreSQL would not have taken.
+ *
+ * <p>A request for locks also returns the newest version of each row. A row is <b>skipped</b> if
+ * another transaction holds its lock, and the request has not waited. Several methods first try
+ * without waiting, and give locks back before they wait. They can do that only if the transaction
+ * can release single locks of the table ({@code canUnlock}), and otherwise ask just once.
+ *
+ * <p>The mode {@code WRITE} is for an insert or an update that keeps all unique columns, and {@code
+ * KEY_WRITE} for other writes. {@code NONE} takes no lock, but waits for the row's writer.
  */
 public record RowLocker(SqlTransaction transaction, Table table) {
   /**
@@ -75,7 +83,10 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     return newest;
   }
 
-  /** Like {@link #lockFound}, for rows that the transaction has not written since it read them. */
+  /**
+   * Like {@link #lockFound}, for rows that the transaction has not written since it read them. It
+   * takes no lock if the transaction has closed the table, and has read its newest versions.
+   */
   public List<Optional<@Nullable Object[]>> lockForEdit(
       List<@Nullable Object[]> found, RowLockMode mode) {
     return rows().readsNewest()
@@ -142,9 +153,10 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Strengthens the locks of rows whose unique columns change. If it must wait, it first gives up
-   * the weaker lock, because the transactions that have written children of a row may still update
-   * that row. It fails with 40001 if a row has changed meanwhile.
+   * Strengthens the locks of rows whose unique columns change. That must wait for the transactions
+   * that have written children of a row, rows which refer to it by a foreign key. Those may still
+   * update the row, so this method gives up the weaker lock before it waits. It fails with 40001 if
+   * a row has changed meanwhile.
    */
   public void lockKeys(List<@Nullable Object[]> lockedRows) {
     List<Key> keys = Lists.transform(lockedRows, RowCodec::keyOf);
@@ -197,8 +209,8 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Locks stored keys. A global table stores each row under every home, and an exclusive mode locks
-   * all these keys.
+   * Locks stored keys. A global table stores each row under every home, as keys that this class
+   * calls its <b>replicas</b>, and an exclusive mode locks all these keys.
    */
   public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
     if (keys.isEmpty()) {

@@ -1,12 +1,14 @@
 package dev.isochrone.sql.schema;
 
 /**
- * An edge of {@link Dependencies}: one object needs another.
+ * An edge of {@link Dependencies}, the graph that drops, renames and restores follow: the schema
+ * object {@code dependent} needs {@code target}. A <b>part</b> is an element of a table's
+ * definition besides its columns, such as an index, a constraint or a trigger.
  *
  * @param number that of the dependent's column or part, as the kind says; otherwise 0
  */
 public record Dependency(SqlObject dependent, Kind kind, int number, SqlObject target) {
-  /** What needs the target. */
+  /** What in the dependent needs the target. */
   public enum Kind {
     /** The query of a view or materialized view. */
     QUERY,

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the first rows of a query before any is sent. After a conflict, a query can run again
- * only while its client has no row, so conflicts should show up here.
+ * Computes the first rows of a query before any is sent. With READ COMMITTED, a query that meets a
+ * conflict runs again at a later snapshot. It can do that only while its client has no row, so
+ * conflicts should show up here.
  */
 final class EarlyRows {
   private static final long BYTES_MAX = Memory.BLOCK_BYTES / 2;
@@ -24,14 +25,15 @@ final class EarlyRows {
   private EarlyRows() {}
 
   /**
-   * Returns an equal result whose first rows are computed already. An error of the data in a row
-   * waits until the client arrives at that row.
+   * Returns an equal result whose first rows are computed already. An error that a row's values
+   * cause, such as a division by zero, waits until the client arrives at that row.
    *
    * @param rowsMax how many rows the client has asked for
-   * @param isLocking whether it locks rows. Then it computes all that were asked for, and no more
-   * @param pin tries to make the rest of the query safe from conflicts; see {@link
-   * Attempts#pinSnapshot}. Until that succeeds, a query without locks computes further rows, and
-   * spills them
+   * @param isLocking whether the query locks rows. Then this computes all that were asked for, and
+   * no more
+   * @param pin tries to fix the snapshot, so that the rest of the query can read in its homes
+   * without having to run again. Until that succeeds, a query without locks computes further rows,
+   * and spills them
    */
   static Result of(
       Result result,

@@ -15,8 +15,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement on its way to its only home.
+ * A statement that a gateway sends to its <b>only home</b>, the one other region that has all that
+ * the statement needs. A node there runs and commits it, which saves round trips between regions.
+ * The session stays at the gateway, so this record carries what the statement needs of it. If that
+ * node can't finish the statement, it rolls back and <b>hands it back</b> to the gateway.
  *
+ * @param parameterOids the types of the parameters
+ * @param resultOids the types of the result's columns at the gateway. The statement is handed back
+ * if they differ at the other node
+ * @param rowsMax the most rows to return
  * @param ids values that the gateway has drawn for it, by the OIDs of their sequences
  */
 record ForwardedStatement(
@@ -71,9 +78,10 @@ record ForwardedStatement(
   }
 
   /**
-   * The end of a statement that was not handed back.
+   * The result of a statement that was not handed back.
    *
-   * @param tag empty after an error
+   * @param tag PostgreSQL's command tag, such as {@code UPDATE 1}; empty after an error
+   * @param currentValues the values for {@code currval}, by the OIDs of their sequences
    * @param output its rows or its error, as {@link Outputs}
    */
   record Answer(String tag, Map<Integer, Long> currentValues, Bytes output) {

@@ -67,7 +67,9 @@ final class TransactionBlocks {
   /**
    * A savepoint of SQL, with the state of the session that a rollback restores.
    *
-   * @param bytes an estimate for this savepoint and all earlier ones
+   * @param mark the value of the field {@code mark} with which it begins
+   * @param locks the savepoint in the session's table and advisory locks
+   * @param bytes an estimate of the memory for this savepoint and all earlier ones
    */
   private record Named(String name, long mark, int locks, Settings.Snapshot settings, long bytes) {}
 
@@ -92,25 +94,31 @@ final class TransactionBlocks {
   private State state = State.IDLE;
   /** Null until a statement of the transaction uses it. */
   private @Nullable SqlTransaction store;
+  /** Present if the transaction reads the past, with {@code AS OF SYSTEM TIME}. */
   private Optional<ReadLevel> asOf = Optional.empty();
 
   /** The round trips between regions so far, without those of the open {@code store}. */
   private long roundTrips;
 
   /**
-   * A counter that rises with each transaction and savepoint. Portals and DDL note its value, which
-   * tells whether a rollback concerns them.
+   * A counter that rises with each transaction and savepoint. Portals (statements from which the
+   * client takes rows, such as cursors) and DDL note its value, which tells whether a rollback
+   * concerns them.
    */
   private long mark;
 
+  /** The {@code mark} with which the transaction began. */
   private long beginMark;
   private boolean hasStatements;
 
   // The remaining fields describe the running statement.
   private boolean isAlone;
   private boolean isWrite;
+  /** Whether it only gets rows by their keys, once. */
   private boolean isOneRead;
+  /** The read level that {@code allowLevel} has taken from its tables. */
   private Optional<ReadLevel> tableLevel = Optional.empty();
+  /** Set by {@code onQuery}, and cleared when the statement first calls {@code store}. */
   private boolean needsSnapshot;
 
   TransactionBlocks(SessionContext context, Settings settings, Portals portals) {
@@ -213,8 +221,10 @@ final class TransactionBlocks {
   }
 
   /**
-   * Keeps the running query's snapshot from moving later. Returns whether the rest of the query can
-   * then read in these homes without having to run again.
+   * Keeps the running query's snapshot from moving later. A snapshot moves when a read meets a
+   * newer version, and that fails if an earlier read has changed meanwhile. The query must then run
+   * again, which it can't once its client has rows. Returns whether the rest of the query can read
+   * in these homes without having to run again.
    */
   boolean pinSnapshot(Supplier<Set<Region>> homes) {
     return attempts.pinSnapshot(homes);

@@ -18,10 +18,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A piece of a {@link SortedRun}: about 480 KiB of sorted cells in a file, divided into blocks. An
- * index in the heap has the last cell of each block, and takes about a hundredth of the segment's
- * size. A Bloom filter of the keys is built by the first lookup, so rows that are only scanned have
- * none.
+ * A piece of a {@link SortedRun}: about 480 KiB of sorted cells in a temporary file, divided into
+ * blocks. A {@link Cell} is one numbered write of a row. Cells are ordered by key, and then from
+ * new to old. A <b>position</b> is a cell without its document, which serves only for comparisons.
+ *
+ * <p>An index in the heap has the position of each block's last cell, and takes about a hundredth
+ * of the segment's size. A Bloom filter of the keys is built by the first lookup, so rows that are
+ * only scanned have none.
  */
 final class Segment {
   /**

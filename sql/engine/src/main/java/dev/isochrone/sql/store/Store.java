@@ -81,7 +81,10 @@ public interface Store {
   /** The region in which the user has connected. */
   Region userRegion();
 
-  /** Counts a statement that writes rows of a tenant which follows its users. */
+  /**
+   * Counts a statement that writes rows of a tenant, in a table whose tenants move to the region
+   * that writes them most.
+   */
   void onTenantWrite(TableSpec tenants, Key tenant);
 
   /** Where the partitions of this region have their leaders. */
@@ -134,7 +137,11 @@ public interface Store {
   /** Refuses a change that the caller may not make, or that the cluster can't take. */
   void checkChange(TableChange change);
 
-  /** A number that no table will get as its id. A new table may take it as its first id. */
+  /**
+   * A number that no table will get as its id. A table has two ids: its present one, which a load
+   * or rewrite replaces, and its <b>first id</b>, which stays. A new table may take this number as
+   * its first id.
+   */
   int reserveTableId(Runnable checkCancelled);
 
   /** Begins a staged commit. It costs nothing until it is used. */
@@ -170,7 +177,10 @@ public interface Store {
   /** The number of a region's partitions. */
   int partitionCount(Region region);
 
-  /** Whether this region stores all rows of a table that are inside the {@link Border}. */
+  /**
+   * Whether this region stores all rows of a table that SQL sees here: those inside the {@link
+   * Border} of this node's residency domain.
+   */
   boolean hasCopy(TableSpec table);
 
   /** Whether rows of these tables with equal partition keys are now in the same partitions. */
@@ -199,11 +209,16 @@ public interface Store {
    */
   int lineage();
 
+  /** The events that may have lost acknowledged writes, such as failovers. */
   Setbacks setbacks();
 
   ConflictLog conflicts(Runnable checkCancelled);
 
-  /** Draws values of a sequence from the pool that all users of a counter share. */
+  /**
+   * Draws values of a sequence from the pool that all users of a counter share.
+   *
+   * @param counter the key of the counter's row in the sequence's table
+   */
   ValuePool.Drawn draw(
       TableSpec sequence, Key counter, ValuePool.Draw draw, Runnable checkCancelled);
 

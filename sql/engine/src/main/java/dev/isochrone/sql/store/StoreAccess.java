@@ -8,7 +8,12 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
 
-/** The users and grants of the cluster, for one connection. */
+/**
+ * The users and grants of the cluster, for one connection. There are two layers of rights. The
+ * cluster grants actions, such as reading a table, to its users, and the store checks those. SQL
+ * has its own roles and privileges, which the SQL engine checks. Where these permit the use of a
+ * table, the engine <b>vouches</b> for it.
+ */
 public interface StoreAccess {
 
   /** How many homes of a table some grants cover. */
@@ -18,7 +23,7 @@ public interface StoreAccess {
     ALL
   }
 
-  /** How far a statement has come. */
+  /** How far a statement that changes the schema or rights has come, for the audit log. */
   enum CommandState {
     REFUSED,
     /** It has run, and its transaction is open. */
@@ -37,6 +42,7 @@ public interface StoreAccess {
   /** Whether the caller may perform an action on the cluster as a whole. */
   boolean permits(Action action);
 
+  /** On how many homes of a table these rights permit an action. */
   Coverage coverage(Rights rights, Action action, TableSpec table);
 
   /**

@@ -45,9 +45,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Three sets of private rows have the same keys: {@code written} has the new documents, {@code
  * read} the documents that the transaction saw before, and {@code bases} the versions of those.
- * From them the commit derives each write's condition, and for a table with the policy {@code
- * merge} the difference to send. All three are in the workspace, so they spill to disk and follow
- * savepoints. Not thread-safe.
+ * From them the commit derives each write's condition. In a <b>merging</b> table, one with the
+ * policy {@code merge}, it also derives a <b>patch</b>: the difference to send instead of the row,
+ * such as +1 for a counter. All three sets are in the session's workspace, so they spill to disk
+ * and follow savepoints. Not thread-safe.
  */
 final class UnsentRows {
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -93,6 +94,7 @@ final class UnsentRows {
     return written.isEmpty();
   }
 
+  /** The written rows, as a layer over the table's stored rows. */
   Overlay overlay() {
     return new Overlay(written, /* isWhole= */ false);
   }
@@ -100,6 +102,9 @@ final class UnsentRows {
   /**
    * Reads rows for a write, and remembers what it has seen. A statement reads each row only once,
    * because the commit sends the difference between the new row and the row that the statement saw.
+   *
+   * @param statementMark the number of the last write to private rows before this statement. A row
+   * that has entered {@code read} since then is not read again
    */
   List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys, long statementMark) {
     return overlay()

@@ -48,8 +48,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The query of a continuous view, split at its {@code GROUP BY} so that changes of the source table
- * can be applied one by one. Rows of the source become <em>shares</em> of groups. Shares can be
- * added and subtracted, and their sum gives the group's row of the view.
+ * can be applied one by one. A continuous view is a materialized view that follows the changes of
+ * its one source table. Rows of the source become <em>shares</em> of groups. Shares can be added
+ * and subtracted, and their sum gives the group's row of the view.
  *
  * <p>Take {@code SELECT country, sum(total) FROM sales GROUP BY country}. A French sale of 10 is a
  * share of the group France, with the sum 10 and one row. Inserting the sale adds that share, and
@@ -69,7 +70,12 @@ public final class Incremental {
    */
   record Share(UUID group, List<@Nullable Object> keys, List<@Nullable Object> values) {}
 
+  /** Refuses to tell the time, because a row must give the same share whenever it is computed. */
   private final Context context;
+  /**
+   * Like {@code context}, but gives the transaction's start. A scan that runs at the partitions
+   * takes that time along.
+   */
   private final Context withClock;
   private final Node query;
   private final TableScan scan;
@@ -248,7 +254,8 @@ public final class Incremental {
               : Key.of(KeyValues.encode(shares.outputs().get(i).type(), key)));
     }
     ByteBuffer hash = ByteBuffer.wrap(Hashing.sha256().hashBytes(out.toBytes().shared()).asBytes());
-    // The set bit keeps the id from being zero, which is the key of the Progress row.
+    // The set bit keeps the id from being zero, which is the key of the row that records how far
+    // the view has come (Progress).
     return new UUID(hash.getLong() | 1, hash.getLong());
   }
 
@@ -290,6 +297,10 @@ public final class Incremental {
     return sums;
   }
 
+  /**
+   * Adds one state. It is a {@code Long}, a {@code BigDecimal}, or a list of a sum and a count,
+   * which becomes null again when its count reaches 0.
+   */
   private static @Nullable Object add(@Nullable Object state, @Nullable Object other, int sign) {
     if (other instanceof List<?> sumAndCount) {
       List<@Nullable Object> total =

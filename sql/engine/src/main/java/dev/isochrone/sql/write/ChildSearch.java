@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the search for the children of parents that this transaction has removed or moved, for
- * one foreign key. The search must find all children, and no other transaction may add one before
- * the commit. Usually the parents' locks and a check at the commit ensure that. For very many
- * children it is cheaper to close their table.
+ * one foreign key. Children are the rows that refer to a parent. The search must find all children,
+ * and no other transaction may add one before the commit.
+ *
+ * <p>Usually the parents' locks and a check at the commit ensure that: if the commit can't rule out
+ * a further child, it <b>validates</b> the search by repeating it. For very many children it is
+ * cheaper to close their table to other writers.
  */
 record ChildSearch(Context context, Reference reference) {
   /** The children of so many parents are too costly to validate, so their table is closed. */
@@ -31,8 +34,9 @@ record ChildSearch(Context context, Reference reference) {
   private static final int ESTIMATED_PARENTS_MIN = 1_000;
 
   /**
-   * Closes the children's table now, or stores the transaction's locks, if its size would force
-   * that later. In a closed table no child needs a lock, and the commit does not repeat the search.
+   * Lifts the transaction's limits now, if its size would force that later. That closes the
+   * children's table, or turns the transaction's locks into stored locks. In a closed table no
+   * child needs a lock, and the commit does not repeat the search.
    *
    * @param writesPerKey how many writes each key of a child causes: two in a move, and none if the
    * children are only checked
@@ -81,7 +85,10 @@ record ChildSearch(Context context, Reference reference) {
     return count.get();
   }
 
-  /** Returns the guard with which reads find all children of these former parents. */
+  /**
+   * Returns the {@link Guard} to pass to the reads of the search. With it, they find all children
+   * of these former parents, and the commit fails if a further child has arrived.
+   */
   Guard begin(List<@Nullable Object[]> parents) {
     TableReader reader = new TableReader(context.transaction(), context);
     return begin(parents, guard -> isInForce() && hasMissedChildren(parents, reader, guard));

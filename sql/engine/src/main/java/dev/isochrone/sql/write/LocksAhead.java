@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the locks of new rows in one round trip: their keys, their unique entries and their
- * parents. The writers of rows, indexes and foreign keys then find these locks taken. This is only
- * an optimization, and is skipped if this node leads the partitions, where it would save nothing.
+ * Asks for the locks of new rows in one round trip: their keys, their entries in unique indexes,
+ * and the parent rows to which their foreign keys refer. The writers of rows, indexes and foreign
+ * keys then find these locks taken. This is only an optimization, and is skipped if this node leads
+ * the partitions, where it would save nothing.
  */
 record LocksAhead(Context context, Table table) {
   /**
@@ -89,6 +90,7 @@ record LocksAhead(Context context, Table table) {
     }
   }
 
+  /** Whether the transaction can release single row locks of this table again. */
   private boolean canUnlock() {
     return context.transaction().table(table.spec()).canUnlock();
   }

@@ -30,17 +30,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parents and children of one foreign key, for many rows at once. Rows are matched by the
- * results of {@code ofChild} and {@code ofParent}, which are equal for a child and its parent.
+ * Finds the parents and children of one foreign key, for many rows at once. A <b>child</b> is a
+ * referencing row, and its <b>parent</b> the row that it refers to. Rows are arrays of column
+ * values. They are matched by the results of {@code ofChild} and {@code ofParent}, which are equal
+ * for a child and its parent.
  *
  * <p>A foreign key on the {@code home_of} column <b>gives homes</b>: children live in the homes of
  * their parents. Searches then look in those homes first or only, and report each <b>stray</b>, a
- * row whose parent is in another home.
+ * row whose parent is in another home. A transaction has strays, for example, after it has moved a
+ * parent and before it moves the children.
  */
 public final class ReferenceReader {
   private final Reference reference;
   private final List<Integer> childColumns;
   private final List<Integer> parentColumns;
+  /** Whether the key ties a padded {@code char} column to a column of another text type. */
   private final boolean mixesPadding;
 
   public ReferenceReader(Reference reference) {
@@ -74,7 +78,10 @@ public final class ReferenceReader {
     }
   }
 
-  /** Whether a child refers to a row. With a null it does not. */
+  /**
+   * Whether a child refers to a row, which it does not if one of its referencing values is null.
+   * Throws if the child violates {@code MATCH FULL}.
+   */
   public boolean needsParent(@Nullable Object[] child) {
     if (hasMixedNulls(child)) {
       throw Violations.mixedNulls(reference);
@@ -111,7 +118,10 @@ public final class ReferenceReader {
     return unmatched(rest, this::ofChild, find(parentsOf(rest), reader, guard), listener);
   }
 
-  /** Of the parents that the transaction has removed, those whose values no row has now. */
+  /**
+   * Of the parents that the transaction has removed, those whose referenced values no row has now.
+   * If a row in another home has the values, the listener gets the former parent and that row.
+   */
   List<@Nullable Object[]> gone(
       List<@Nullable Object[]> parents, TableReader reader, Guard guard, StrayListener listener) {
     var found = find(confine(successorsOf(parents), parents, reader), reader, guard);
@@ -255,7 +265,10 @@ public final class ReferenceReader {
     return reader.find(child, confine.apply(lookup), guard);
   }
 
-  /** Whether the key includes the home column of children without a locality. */
+  /**
+   * Whether the children's table has no locality, and the foreign key includes the column that
+   * decides their home. A parent's values then name the home of its children.
+   */
   public boolean hasHomeColumn() {
     return reference.child().locality().isEmpty()
         && reference.child().homeColumn().stream()

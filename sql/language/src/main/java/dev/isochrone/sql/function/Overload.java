@@ -11,6 +11,7 @@ import java.util.function.Function;
  */
 record Overload(Signature signature, Kind kind, Function<List<Type>, Routine.Body> body) {
   enum Kind {
+    /** A function that returns a set of rows, such as {@code json_each}. */
     SCALAR,
     GENERATOR,
     AGGREGATE

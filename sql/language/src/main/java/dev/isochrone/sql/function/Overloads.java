@@ -42,7 +42,10 @@ public final class Overloads {
 
   Overloads() {}
 
-  /** Defines a strict function of its arguments alone. */
+  /**
+   * Defines a function of its arguments alone. It is strict: a NULL argument gives NULL without a
+   * call of the body.
+   */
   public <A> void add(String signature, Unary<A> body) {
     scalar(signature, call -> body.apply(call.get(0)));
   }
@@ -66,6 +69,7 @@ public final class Overloads {
                     body.apply(new FunctionCall(types, arguments, environment)));
   }
 
+  /** Defines a function that returns a set of rows. */
   public void generator(
       String signature, Function<FunctionCall, Iterator<? extends @Nullable Object>> body) {
     define(

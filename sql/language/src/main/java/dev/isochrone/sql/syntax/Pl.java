@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A statement or declaration of PL/pgSQL. A missing label is the empty string. */
+/**
+ * The syntax tree of PL/pgSQL: a statement or declaration of a function's body. An {@link
+ * EmbeddedSql} is an expression or statement of SQL within it. A missing label is the empty string.
+ */
 public sealed interface Pl {
   /** A statement with the number of its line. */
   record Line(int number, Pl statement) {}

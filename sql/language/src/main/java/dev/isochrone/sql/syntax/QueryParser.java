@@ -12,10 +12,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Parses queries. */
+/**
+ * Parses queries by recursive descent.
+ *
+ * <p>A <b>term</b> is a {@code SELECT}, {@code VALUES}, {@code TABLE} or a query in parentheses.
+ * Set operations and the closing clauses, such as {@code ORDER BY} and {@code LIMIT},
+ * <b>continue</b> a term. {@code INTERSECT} binds tighter than {@code UNION} and {@code EXCEPT}.
+ *
+ * <p>The calls {@code descend}, {@code ascend} and {@code deepen} of {@link Tokens} parse nothing.
+ * They count the depth of the syntax tree, and refuse a statement that is too deep.
+ */
 final class QueryParser {
   private static final Set<String> CONTINUATIONS =
       Set.of("union", "intersect", "except", "order", "limit", "offset", "fetch", "for");
+  /** The tokens that follow the select list. If one comes first, the list is empty. */
   private static final Set<String> AFTER_ITEMS =
       Set.of(")", "from", "into", "where", "group", "having", "window");
   private static final Set<String> WRITES = Set.of("insert", "update", "delete", "merge");

@@ -26,7 +26,8 @@ public final class QueryText {
   }
 
   /**
-   * Replaces the name, star or string that begins at an index, with all that follows after dots.
+   * Replaces the name, star or string that begins at this index of the text. A qualified name such
+   * as {@code a.b.c} is replaced as a whole.
    */
   public void replace(int at, String other) {
     int last = Collections.binarySearch(Lists.transform(tokens, Token::at), at);

@@ -46,7 +46,7 @@ final class IntervalParser {
 
   private final String text;
   private final IntervalFields fields;
-  /** The units that were read. Each may occur only once. */
+  /** The units that were read. Each may occur only once, so adding 0 of a unit uses it up. */
   private final Set<IntervalUnit> seen = EnumSet.noneOf(IntervalUnit.class);
   private int years;
   private int months;
@@ -101,6 +101,7 @@ final class IntervalParser {
                 below(12, matcher.group(3)));
         unit = IntervalUnit.MONTH;
         add(matcher.group(1).equals("-") ? -count : count, 0, unit);
+      // A number: signs, digits and the point sort before the letters.
       } else if (token.charAt(0) < 'a') {
         addNumber(token, unit);
         unit = unit == IntervalUnit.HOUR ? IntervalUnit.DAY : unit;

@@ -81,6 +81,7 @@ final class Connection {
   private volatile BooleanSupplier isRevoked = () -> false;
   /** Why another thread has ended the input. The connection's thread reports it to the client. */
   private volatile Optional<SqlException> stopReason = Optional.empty();
+  /** When the session was terminated; {@code FAREWELL_MAX} counts from then. */
   private volatile OptionalLong terminatedNanos = OptionalLong.empty();
 
   /** Wraps a socket that was just accepted. */
@@ -261,6 +262,10 @@ final class Connection {
     stopReading(shutdown());
   }
 
+  /**
+   * Called when the session is terminated from outside. Ends the input, and begins the time in
+   * which the client can read the reason.
+   */
   private void terminate(SqlException reason) {
     if (terminatedNanos.isEmpty()) {
       terminatedNanos = OptionalLong.of(server.engine().ticker().nanos());
@@ -268,6 +273,10 @@ final class Connection {
     stopReading(reason);
   }
 
+  /**
+   * Shuts the socket's input down, so that a thread that waits for the client wakes up and reports
+   * the reason.
+   */
   private void stopReading(SqlException reason) {
     stopReason = Optional.of(reason);
     try {
@@ -287,6 +296,7 @@ final class Connection {
     }
   }
 
+  /** Tells the session, if there is one, to abort its statement. It interrupts no thread. */
   private void interrupt(SqlException reason) {
     if (session.isDone()) {
       session.join().interrupt(reason);

@@ -46,7 +46,12 @@ public final class SqlServer implements AutoCloseable {
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /** The server's place in its cluster. Each address is that of the client that asks to cancel. */
+  /**
+   * What this server needs from the node on which it runs. A <b>pid</b> is the number that
+   * identifies a connection to clients, like PostgreSQL's process id. A client cancels a statement
+   * over a new connection, which may reach another node. Each {@code address} is that of the client
+   * that asks to cancel.
+   */
   public interface Node {
     Node ALONE = CancelKey.pidsOf("", 0)::getAsInt;
 
@@ -204,6 +209,11 @@ public final class SqlServer implements AutoCloseable {
     return isFound;
   }
 
+  /**
+   * Runs once a second. Ends the connections whose login or termination takes too long, whose
+   * certificate is revoked, or whose client is gone according to the kernel's table of TCP sockets.
+   * If the node is out of service, it also sends the sessions away.
+   */
   void sweep() {
     List<Connection> all = connections.values().stream().map(Running::connection).toList();
     all.forEach(connection -> connection.closeIfExpired(LOGIN_MAX));

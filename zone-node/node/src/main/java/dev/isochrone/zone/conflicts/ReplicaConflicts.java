@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The conflict records of a replica.
+ * Reads the conflict records of a replica on this node, and refuses while a split or merge moves
+ * the slots of its partition.
  *
  * @param partition the replica's partition in the node's directory
  */
@@ -29,8 +30,8 @@ record ReplicaConflicts(PartitionReplica replica, PartitionEntry partition)
   }
 
   /**
-   * Whether the partition owns the key's slot. During a merge, the store already has records of the
-   * child, before the partition takes the child's slots.
+   * Whether the partition owns the key's slot. During a merge of partitions, the store already has
+   * records of the other partition before it takes that partition's slots.
    */
   private boolean isOwn(StoredKey key) {
     return OwnSlots.check(replica.metadata(), key).isEmpty();

@@ -190,7 +190,10 @@ public final class DataDirectory {
     return location;
   }
 
-  /** The disks of the other nodes of a region without controllers. */
+  /**
+   * In a region without controllers: the record of each other node's first data directory, by which
+   * a node that returns with another disk is recognised.
+   */
   public MemberDisks members() {
     return members;
   }
@@ -210,12 +213,18 @@ public final class DataDirectory {
     return new Region(identity.configured("region"));
   }
 
-  /** Which log each replica follows. */
+  /**
+   * The notes of which Raft log each replica on this node follows. Partitions can share a log, and
+   * can change to another one.
+   */
   public LogNotes logNotes() {
     return logNotes;
   }
 
-  /** The note about a start that no controller has confirmed. */
+  /**
+   * The note of where the Raft logs ended when the node started without an answer from the
+   * controllers. With it, a controller can still recognise an older disk later.
+   */
   public StartNote startNote() {
     return new StartNote(root);
   }

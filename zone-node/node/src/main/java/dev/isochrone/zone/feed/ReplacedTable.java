@@ -17,10 +17,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A table that a truncation, load or rewrite has replaced, and that is still kept as a dropped
- * table. A feed whose token is in this table gets the table's last changes, under the name and the
- * grants of its successor. After these, the feed continues with the {@link Replacement}, or ends
- * with {@code HISTORY_GONE}. Pure.
+ * A table that a truncation, load or rewrite has replaced by a new one, its <b>successor</b>, and
+ * that is still kept as a dropped table. A feed whose token (the consumer's position) is in this
+ * table gets the table's last changes, under the name and the grants of its successor. After these,
+ * the feed continues with the {@link Replacement}, which gives the difference between the two
+ * tables as changes of rows. If it can't continue, it ends with {@code HISTORY_GONE}. Pure.
  *
  * @param end the table has no later change
  */
@@ -72,7 +73,8 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
   /**
    * Adjusts a page of a replaced table, so that its time stays before the start of the next table.
    * Once the consumer has the last change, the page's token points to the first row of the {@link
-   * Replacement}. The token of a feed's first page never does, because clients rewind that token.
+   * Replacement}. The token of a feed's first page never does, because clients rewind that token to
+   * the feed's start.
    */
   static FeedPage leadTo(TableSpec next, FeedRows rows, FeedStart start, FeedPage page)
       throws RefusedException {
@@ -83,8 +85,8 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
     FeedToken token = FeedTokens.decode(page.token());
     if (page.changes().isEmpty() && start instanceof FeedStart.Token) {
       var first = new ReplacedRow(token.tableId(), new Slot(rows.slots().first()), Bytes.EMPTY);
-      // The regions that may write the rows stop being safe: the consumer is about to get their
-      // rows.
+      // A region is safe if its loss would take away nothing that the consumer has read. The
+      // regions that may write the rows stop being safe: the consumer is about to get their rows.
       token =
           new FeedToken(
                   next.id(), token.scope(), time, time, token.homeVersion(), token.positions())

@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
 /**
- * An entry of a partition's log with its position.
+ * One partition's entry in a Raft log that is read offline, with its position. Several partitions
+ * can share a log. A <b>shared</b> entry of that log then has a section for each partition that
+ * takes part, and each section is one {@code LoggedEntry}. Any other entry of the log is a single
+ * one.
  *
  * @param length the size of its encoded form, in plaintext
  * @param digest a hash of that form
@@ -30,7 +33,10 @@ public record LoggedEntry(LogPosition position, LogEntry entry, int length, Dige
         : Stream.of(of(logged.position(), logged.bytes(), keys));
   }
 
-  /** The entry of one partition, if an entry of the log has one. */
+  /**
+   * The entry of one partition, if an entry of the log has one. An entry that is not shared names
+   * no partition, and is always returned.
+   */
   static Stream<LoggedEntry> of(OfflineLog.Entry logged, int partition, Keyring keys) {
     return SharedEntryCodec.isShared(logged.bytes())
         ? SharedEntryCodec.decode(logged.bytes()).stream()

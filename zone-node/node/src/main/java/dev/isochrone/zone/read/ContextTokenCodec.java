@@ -10,8 +10,10 @@ import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
 
 /**
- * Encodes causal contexts as tokens for clients. A causal context is valid for one row only, so the
- * token contains a hash of the row's key.
+ * Encodes causal contexts as tokens for clients. A <b>causal context</b> says which versions of a
+ * multi-master row a reader has seen. The client passes the token with its next write, which then
+ * replaces these versions. A causal context is valid for one row only, so the token contains a hash
+ * of the row's key.
  */
 public final class ContextTokenCodec {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("causal context", 1);

@@ -54,8 +54,8 @@ public record Preambles(
   }
 
   /**
-   * This region's latest entry. For a child that the layout does not have yet, the entry includes
-   * that child.
+   * This region's latest entry. During a split, the new partition, the <b>child</b>, may not be in
+   * the layout yet. For such a child, the result has the layout as planned, which includes it.
    */
   public RegionEntry regionOf(int partition) {
     RegionEntry current = newest.get();
@@ -68,6 +68,10 @@ public record Preambles(
     return formatLevel.filter(level -> feature.isOn(level.getAsInt())).isPresent();
   }
 
+  /**
+   * The origins of the regions that are failed over. Empty while servers of an older release may
+   * read the log.
+   */
   private List<Origin> failed(Directory directory) {
     return !isOn(FormatFeature.FREEZES_NAME_FAILED_REGIONS)
         ? List.of()
@@ -77,7 +81,10 @@ public record Preambles(
             .toList();
   }
 
-  /** The regions that receive this one's changes. */
+  /**
+   * The regions that receive this one's changes: all others, except departing regions whose links
+   * have ended, which are called sealed.
+   */
   public List<Peer> peers(Directory directory) {
     return directory.regions().values().stream()
         .filter(other -> !other.origin().equals(region.origin()))

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Adds an endpoint to refusals of kind {@code ELSEWHERE}, for callers that have no directory.
- * Thread-safe; never blocks.
+ * Adds an endpoint to refusals of kind {@code ELSEWHERE}, which tell the caller to ask another
+ * node. A caller without a directory needs that address. Adding it is called <b>completing</b> the
+ * refusal. Thread-safe; never blocks.
  *
  * <p>The Java client must get its refusals without this step. Its released versions refresh their
  * directory after {@code NOT_HOME} only if the refusal names no endpoint.

@@ -20,9 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fills in the region column of keys when the client left it empty. The first gateway does this
- * before forwarding, so that the receiving node can't choose another region. Requests that do not
- * match their table remain unchanged and are refused later.
+ * Fills in the region column of keys when the client left it empty. In a table with such a column,
+ * that part of the key names the row's home, and an empty text stands for the caller's region. The
+ * first gateway fills it in before forwarding, so that the receiving node can't choose another
+ * region. Requests that do not match their table remain unchanged and are refused later.
  */
 public final class RegionColumnDefaults {
   private RegionColumnDefaults() {}

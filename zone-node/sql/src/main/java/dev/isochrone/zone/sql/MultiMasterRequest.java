@@ -35,9 +35,21 @@ import java.util.TreeMap;
  * A write of gRPC to a multi-master table that SQL defines. It gets the table's defaults and
  * checks, and then goes on as a plain write, with its session, conditions and contexts. Blocks.
  *
+ * <p>"Merge" has two senses here. A <b>merge request</b> ({@code isMerge}) sets some columns of a
+ * row and keeps the others. The table's <b>policy</b> {@code merge} ({@code isMerging}) combines
+ * concurrent writes field by field. Such a table takes <b>patches</b>, which assign fields, add to
+ * counters and sets, and remove from sets. A <b>plain</b> field is none of counter, set, max or
+ * min.
+ *
  * <p>With the policy {@code merge}, a concurrent deletion would leave only the fields that a patch
  * has set. So a patch also repeats the row's other plain fields as <b>fallbacks</b>: values that
- * show only if their field has no other value.
+ * show only if their field has no other value. They travel among the patch's additions.
+ *
+ * <p>Callers use the names of columns, and stored documents those of fields, which stay when a
+ * column is renamed. {@code view()} translates between the two.
+ *
+ * @param statement applies the defaults and checks of SQL
+ * @param naming whether this caller names values by their columns, or by their stored fields
  */
 record MultiMasterRequest(
     StoreContext context,
@@ -80,8 +92,8 @@ record MultiMasterRequest(
 
   /**
    * Turns a requested row into the write that is sent: a deletion stays as it is, a patch gets
-   * fallbacks, and a put gets defaults. A merge becomes a patch under the policy {@code merge}, and
-   * otherwise a put of the whole row on the condition that it is unchanged.
+   * fallbacks, and a put gets defaults. A merge request becomes a patch under the policy {@code
+   * merge}, and otherwise a put of the whole row on the condition that it is unchanged.
    */
   private RowWrite translate(RowWrite row, boolean isMerge) throws RefusedException {
     Key key = row.key().in(table).orThrow();
@@ -129,6 +141,10 @@ record MultiMasterRequest(
   /**
    * Builds a checked patch in stored fields. The plain columns that it does not set become
    * fallbacks, so a new row shows them.
+   *
+   * @param present the row as it is now, by its columns; empty for a new row
+   * @param named the values that the request assigns, by their columns
+   * @param given the request's patch, for its additions and removals
    */
   private Patch toPatch(Key key, Document present, Document named, Patch given)
       throws RefusedException {

@@ -46,7 +46,11 @@ final class SlowOperationBuffer {
     }
   }
 
-  /** Counts the operations and logs the slow ones. */
+  /**
+   * Has {@code stats} count the operations as completed now, logs those that it reports as slow,
+   * and empties this buffer. The reports name operations by their indexes, which is why both must
+   * have them in the same order.
+   */
   void count(MessageStats stats, Function<Operation, RequestId> ids) {
     stats.count(
         log.thresholdNanos(),

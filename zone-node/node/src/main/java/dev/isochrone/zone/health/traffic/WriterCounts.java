@@ -30,13 +30,18 @@ import java.util.stream.Collectors;
  * Counts the sampled writes to a table whose rows follow their users, so that the controllers can
  * move rows to the region that writes them. It counts by the caller's region and by <b>scope</b>:
  * the rows that would move together, which are a partition key, all rows with one home value, or a
- * tenant. The result names scopes by tokens, which are hashes, and so contains no keys.
+ * tenant. A <b>home value</b> is a value of the column that decides a row's home, such as NL. The
+ * result names scopes by tokens, which are hashes, and so contains no keys.
+ *
+ * <p>Each count has the number of samples, and an estimate of the real number of writes: the sum of
+ * the samples' weights.
  */
 final class WriterCounts {
   private final Directory directory;
   private final TableSpec table;
   private final ScopePaths paths;
   private final BiConsumer<Bytes, Key> onTenant;
+  /** Caches the path of each scope: its token, and the wider scopes that contain it. */
   private final Map<HomeScope, Outcome<ScopePath>> known = new HashMap<>();
 
   /** A write, by its first row. */

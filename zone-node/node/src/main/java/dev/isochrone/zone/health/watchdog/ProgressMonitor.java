@@ -33,15 +33,31 @@ import org.jspecify.annotations.Nullable;
  * discarded, because the replica had no chance to make progress.
  */
 final class ProgressMonitor {
-  /** The values of which at least one changes while a leader makes progress. */
+  /**
+   * The values of which at least one changes while a leader makes progress.
+   *
+   * @param stepsInEntries grows while apply advances within one long entry
+   */
   private record Progress(long term, long committed, long applied, long stepsInEntries) {}
 
   private final MemberId self;
   private final WatchdogConfig config;
 
+  /**
+   * How long the replica's Raft member has not been alive. After {@code stoppedMax} the replica is
+   * stuck, whatever its role.
+   */
   private StallTimer<Boolean> stoppedTimer = new StallTimer<>();
+  /** How long this replica has led with pending work, and without progress. */
   private StallTimer<Progress> leaderTimer = new StallTimer<>();
+  /**
+   * How long this replica has followed without applying the entries that it knows to be committed.
+   */
   private StallTimer<Long> followerTimer = new StallTimer<>();
+  /**
+   * While this replica leads: how long each responding follower's commit index has stood still
+   * below its own.
+   */
   private Map<MemberId, StallTimer<Long>> followerTimers = new HashMap<>();
   private @Nullable Long lastSampleNanos;
 

@@ -24,7 +24,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Connects a node's idle notices to its own reads and to the other nodes. Thread-safe. */
+/**
+ * Connects a node's idle notices to its own reads and to the other nodes. Thread-safe.
+ *
+ * <p>In an <b>idle notice</b>, a leader states that its partitions have had no writes up to some
+ * time. A replica that has all earlier writes can then report a small staleness, although no change
+ * arrives.
+ *
+ * <p>In a small cluster, each node sends its notices to all others at every tick. In a large one,
+ * they are <b>relayed</b>: the nodes of each region form a tree, whose root polls the others at its
+ * tick. Their notices are merged on the way up, and the roots exchange the results and pass them
+ * down. The trees leave out the nodes that are <b>suspected</b> of having failed.
+ */
 public final class IdleFeature implements NodeFeature, NoticeRelay.Node {
   /**
    * In a cluster of up to this many nodes, each leader sends its notices directly to all nodes.

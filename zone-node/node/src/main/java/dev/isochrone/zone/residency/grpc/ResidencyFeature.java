@@ -33,7 +33,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * {@code isochrone.v1.Residency}: counts the records of this node's replicas, one after the other.
+ * Serves {@code isochrone.v1.Residency}, for a check that no region stores rows of another
+ * residency domain. It counts what this node's replicas really store of a table (rows, tombstones
+ * and conflict records), by domain. One call counts a bounded part of one replica, and returns the
+ * position for the next call.
  */
 public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, ComparisonThreads threads)
     implements NodeFeature {

@@ -30,16 +30,22 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes the pages of one scan from other nodes to the caller, and follows their refusals as the
- * Java client would. This node has checked the caller's permissions.
+ * Continues a scan that this node can't serve, or can't serve any further, by asking other nodes
+ * and passing their pages on to the caller. It starts with {@code onRefused}, and follows each
+ * refusal to the next node, as the Java client would. {@code pages} is the caller's stream, and
+ * {@code pages.rest()} the request for the rows that the caller still lacks. This node has checked
+ * the caller's permissions.
  *
  * <ul>
- *   <li>The next page is requested only when the caller can take it.
- *   <li>The caller's deadline and cancellation reach the other node through gRPC's context.
- *   <li>The node changes only between partitions, so each partition is read at one log position.
- *   <li>There are no loops: other nodes forward only the parts of a merge, each node is asked at
- *       most once between two pages, and each page advances the scan.
+ * <li>The next page is requested only when the caller can take it.
+ * <li>The caller's deadline and cancellation reach the other node through gRPC's context.
+ * <li>The node changes only between partitions, so each partition is read at one log position.
+ * <li>There are no loops: other nodes forward only the parts of a merge, each node is asked at most
+ * once between two pages, and each page advances the scan.
  * </ul>
+ *
+ * <p>A <b>merge</b> here is a scan in the order of the primary key, which combines the rows of all
+ * partitions of a region. Its read of one partition is a <b>part</b>.
  *
  * <p>Calls to other nodes follow one another, so only one thread at a time changes a relay.
  */
@@ -119,7 +125,10 @@ final class ScanRelay {
     new Source(call, cause).start();
   }
 
-  /** Sends the caller to the node if the rows must not pass through this region. */
+  /**
+   * Returns a refusal if residency forbids the rows to pass through this region. If the cause
+   * points elsewhere, the refusal sends the caller to the node; otherwise it is the cause itself.
+   */
   private Optional<Refusal> checkTransit(NodeEntry node, Refusal cause) {
     return pages
         .redirects()
@@ -167,7 +176,9 @@ final class ScanRelay {
   /** The call to one node. */
   private final class Source extends ClientCall.Listener<ScanPage> {
     private final ClientCall<ForwardedScan, ScanPage> call;
+    /** The refusal that has led to this call. */
     private final Refusal cause;
+    /** Whether the next page is yet to be requested, which waits until the caller can take it. */
     private final AtomicBoolean isRequestDue = new AtomicBoolean();
 
     Source(ClientCall<ForwardedScan, ScanPage> call, Refusal cause) {

@@ -8,8 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write in a {@link WriteBuffer}. Its fields are primitive or nullable instead of wrapped, to
- * save memory, because a buffer has very many writes.
+ * One write in a {@link WriteBuffer}, which keeps a transaction's writes until its commit. A row's
+ * writes form a chain from new to old, so that a rollback to a savepoint or an earlier statement
+ * finds the former value. The <b>payload</b> is the encoded document. It can <b>spill</b> from the
+ * heap into the buffer's file.
+ *
+ * <p>The fields are primitive or nullable instead of wrapped, to save memory, because a buffer has
+ * very many writes.
  */
 final class BufferedWrite {
   private static final int DELETION = -1;
@@ -19,7 +24,9 @@ final class BufferedWrite {
 
   final StoredKey key;
   final Target target;
+  /** Rises with each write of the transaction. */
   final long number;
+  /** The size of the payload, also after it has spilled; {@code DELETION} for a deletion. */
   private final int length;
 
   /** The row's write before this one. */

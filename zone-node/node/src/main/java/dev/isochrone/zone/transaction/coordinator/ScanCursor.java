@@ -29,8 +29,12 @@ import java.util.TreeSet;
 /**
  * The position of a transaction's paged scan, decoded from its resume token. The scan visits the
  * homes of the range in the order of their origins, and within each home the slots in ascending
- * order. Pure.
+ * order. It reads one <b>segment</b> at a time: a contiguous part of the range that lies in one
+ * partition. Pure.
  *
+ * @param location the stored keys of the range, and its partition key if it has only one
+ * @param version the version of the homes. A token has it too, and is refused if rows of the table
+ * have moved since
  * @param homes all homes that the scan visits, in this order
  * @param home the home that the scan reads now
  * @param slot the slot at which the scan continues

@@ -62,7 +62,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The network, timer and threads of a node's transactions. */
+/**
+ * The network, timer and threads of a node's transactions. The protocol code sends a {@link Call}
+ * to a partition's leader or to a node, and this class carries it over gRPC. It also asks the
+ * controllers for <b>rulings</b>, the outcomes that the directory gives to transactions in doubt.
+ */
 final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
   private static final String WITHOUT_CONTROLLERS = "this cluster has no controllers";
@@ -74,11 +78,18 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
 
   private final NodeParts node;
   private final OperationClients<Operations> streams;
+  /**
+   * The small calls that wait for {@code flush}. It runs at the end of the calling thread's batch
+   * of work, such as {@code inOneMessage}, or at once outside a batch.
+   */
   private final Queue<Runnable> unsent = new ConcurrentLinkedQueue<>();
+  /** Always the same object, so that a batch runs it once however often it is deferred. */
   private final Runnable flush = this::flush;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
+  /** Runs the reads that may block on the disk. */
   private final ExecutorService disk;
+  /** Runs the file operations of large transactions, so that reads don't wait for them. */
   private final ExecutorService spills;
 
   GrpcEnvironment(NodeParts node) {
@@ -159,7 +170,10 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     node.replicaContext().responseBatch().run(work);
   }
 
-  /** A stream sends what it has got during one task of its event loop as one message. */
+  /**
+   * Hands all waiting calls to their streams in one task of the event loop. A stream sends what it
+   * gets during one such task as one message.
+   */
   private void flush() {
     Runnable sendAll =
         () -> {
@@ -174,7 +188,13 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     }
   }
 
-  /** Passes on the result of a call, whichever way it took. */
+  /**
+   * Passes on the result of a call, whether it went over the shared stream or had a gRPC call of
+   * its own.
+   *
+   * @param isLogged whether the call can change a log, so that a lost or invalid answer leaves its
+   * outcome unknown
+   */
   private record Answer(boolean isLogged, Consumer<Outcome<Reply>> onOutcome)
       implements UnaryCall.Reply<ParticipantReply>, OperationClient.Reply {
     @Override
@@ -239,6 +259,9 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   /**
    * Raises the home version by beginning an empty staged commit, whose first step is a fence, and
    * rolling it back. If the rollback gets lost, the controllers end the commit.
+   *
+   * <p>This ends the transaction's <b>holds</b>, which keep writers from a table until the next
+   * freeze.
    */
   @Override
   public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {

@@ -28,10 +28,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Reads this node's replicas on the caller's thread. It makes the same checks as {@link
- * SnapshotReads}, but never waits: where that class would wait, log an entry, raise the time or
- * refuse, the answer here is empty, and the caller asks the leader. Thread-safe; blocks on the
- * disk.
+ * Serves a transaction's reads as of a given time from this node's replicas, on the caller's
+ * thread, which saves a call to the leader. A follower can serve such a read once it has applied a
+ * closed timestamp at or after that time.
+ *
+ * <p>It makes the same checks as {@link SnapshotReads}, but never waits: where that class would
+ * wait, log an entry, raise the time or refuse, the answer here is empty, and the caller asks the
+ * leader. Thread-safe; blocks on the disk.
  */
 public final class DirectReads implements OwnReplicas {
   /** After a follower has lacked a write, it probably lacks the next ones too. */
@@ -40,6 +43,7 @@ public final class DirectReads implements OwnReplicas {
   private final SnapshotReads reads;
   private final LongAdder rowGets;
   private final LongAdder scans;
+  /** Until it expires, the followers on this node count as lagging, and are not tried. */
   private volatile TimeLimit lagPause;
 
   /** Adds its work to the counters. */
@@ -167,6 +171,7 @@ public final class DirectReads implements OwnReplicas {
     }
   }
 
+  /** Whether the replica has closed this time. If a follower has not, the pause for lag begins. */
   private boolean isClosed(PartitionReplica replica, HlcTimestamp at) {
     boolean isClosed = reads.isClosed(replica, at);
     if (!isClosed && !replica.isLeader()) {

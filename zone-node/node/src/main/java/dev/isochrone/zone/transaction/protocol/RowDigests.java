@@ -7,9 +7,10 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 
 /**
- * Digests by which a leader confirms that a range still has the rows that a transaction read. A
- * digest covers the rows that the leader returns. From format level 4 on these include no
- * tombstones, so a row that was inserted and deleted again meanwhile is no conflict.
+ * Digests by which a leader confirms that a range still has the rows that a transaction read: the
+ * transaction keeps the digest of what it has read, and the leader computes it again. A digest
+ * covers the rows that the leader returns. From format level 4 on these include no tombstones, so a
+ * row that was inserted and deleted again meanwhile is no conflict.
  */
 public final class RowDigests {
   private RowDigests() {}

@@ -41,16 +41,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Rows as another region has them. A partition whose disks went back in time reads such pages to
- * get its rows back, and an heir reads them to find late writes.
+ * A page of rows as another region has them. A partition that has started from older disks, the
+ * <b>asker</b>, reads such pages from that region to get its rows back. An heir reads them to find
+ * late writes.
  *
  * @param changes copies of rows, each followed by its conflict records; their sequences mean
- *     nothing
+ * nothing
  * @param next the key at which the next page begins; empty after the last page
  * @param homeVersion the last one that the answering log has frozen
  * @param last the page covers the query's slots up to this one; other partitions have the rest
  */
 public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slot last) {
+  /** A page ends before the next row once it has this size. */
   private static final int BYTES = 256 << 10;
 
   /** The hard limit of a page. Conflict records of the last row that exceed it are left out. */
@@ -89,7 +91,8 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   /**
    * Reads a page from a leader's store, after a command without effect has passed its log. That
    * confirms the leader, and applies the batches that the asker sent before its disks went back. A
-   * leader answers also if it serves no strong reads, because it may wait for the asker in turn.
+   * leader answers even if it serves no strong reads, because it may itself be waiting for pages
+   * from the asker.
    *
    * @param disk runs a task that blocks on the disk
    */
@@ -169,9 +172,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   /**
-   * Where the next page begins if this one ends before a row. A key that the asker must not see
-   * ({@code isSecret}) is replaced by the beginning of its slot.
+   * Where the next page begins if this one ends before a row. The asker gets that position, so a
+   * key that residency keeps from it ({@code isSecret}) is replaced by the beginning of its slot.
    *
+   * @param previous the slot of the row before
    * @return empty if the page can't end here, because the key is secret and its slot has begun
    */
   private static Optional<Bytes> endAt(StoredKey key, Optional<Slot> previous, boolean isSecret) {
@@ -183,8 +187,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   /**
-   * The last of the wanted slots that this partition has in one run from the first. It asks the log
-   * and not the directory, because a split or merge may be waiting.
+   * The last slot of the unbroken range that begins at the first wanted slot, is wanted, and
+   * belongs to this partition. It asks the log and not the directory, because a split or merge may
+   * be waiting.
    */
   private static Slot lastCovered(PartitionMetadata metadata, SlotRange wanted)
       throws RefusedException {
@@ -205,9 +210,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   /**
-   * Whether the asker may lack a row. A query with a filter wants only newer versions of one
-   * writer. Otherwise older rows count too if they have conflict records, or if their table has
-   * fewer copies or a relocation, because the asker may have been handed such rows since.
+   * Whether the asker may lack a row. A query with a filter wants only the versions of one writer
+   * after {@code since}. Otherwise older rows count too if they have conflict records, or if their
+   * table is not stored in all regions or was relocated, because the asker may have been handed
+   * such rows since.
    */
   private static boolean mayBeLacked(
       KeyedRow row, TableSpec table, Query query, PartitionStore store) {

@@ -82,9 +82,9 @@ public sealed interface OutboxCommand extends Command {
   }
 
   /**
-   * Begins a copy of all rows for a peer that lacks changes that were trimmed. The rows travel
-   * through the outbox, and the peer gets no closed timestamp until it has all of them. A copy is
-   * named by its begin: the outbox's last sequence at that moment.
+   * Begins a copy of all rows for a peer that lacks changes which were already trimmed from the
+   * outbox. The rows travel through the outbox, and the peer gets no closed timestamp until it has
+   * all of them. A copy is named by its begin: the outbox's last sequence at that moment.
    *
    * @param former the begin of the copy that this one replaces, or {@link #NONE}. If the peer has
    * another copy, this command has no effect, because several links may report the same gap
@@ -111,8 +111,10 @@ public sealed interface OutboxCommand extends Command {
   }
 
   /**
-   * Appends the present versions of rows to the outbox, for a peer that gets a copy of all rows. It
-   * has no effect if the peer has another copy, or its copy does not stand where the step begins.
+   * Appends the present versions of some rows to the outbox, for a peer that gets a copy of all
+   * rows. Such a copy goes through the rows in key order, one step for each command. The command
+   * has no effect if the peer has another copy, or its copy has not come exactly to the key at
+   * which the step begins.
    *
    * @param begin names the copy; see {@code BeginCopy}
    */

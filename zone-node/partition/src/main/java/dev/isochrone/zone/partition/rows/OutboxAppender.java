@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Numbers the changes of a log entry and appends them to the outbox. Only the apply thread may use
- * it.
+ * Numbers the changes of a log entry and appends them to the outbox. A change's number in the
+ * outbox is its <b>sequence</b>. For each entry, call {@code beginEntry}, then the {@code append}
+ * methods, and then {@code endEntry}. Only the apply thread may use it.
  */
 public final class OutboxAppender {
   private final PartitionStore store;
@@ -50,7 +51,10 @@ public final class OutboxAppender {
     resolved = resolved.min(time);
   }
 
-  /** Adds a change with the next sequence. */
+  /**
+   * Adds a change with the next sequence, which the function receives. The change counts for the
+   * statistics of conflicts.
+   */
   public void append(LongFunction<Change> change) {
     Change appended = change.apply(++last);
     entryChanges.add(new Appended(appended, /* isCopy= */ false));
@@ -58,8 +62,8 @@ public final class OutboxAppender {
   }
 
   /**
-   * Adds a change that a split or merge brings. The partition that made it has counted it for the
-   * statistics of conflicts.
+   * Adds a change that a split or merge brings from another partition. That partition has already
+   * counted it for the statistics of conflicts.
    */
   public void appendInherited(LongFunction<Change> change) {
     entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ false));

@@ -29,8 +29,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Applies writes and the batches of other regions, and owns the cursors of these regions. A write
- * in a session is applied at most once. Only the apply thread may use it.
+ * Applies a partition's log commands that write rows: local writes, and the batches of changes from
+ * other regions. It owns the cursors, which say how far this partition has applied the outbox of
+ * each remote partition. A remote batch arrives as a <b>part</b>, which has only the rows of this
+ * partition. If it has none, an <b>advance</b> just moves the cursor.
+ *
+ * <p>A client's session numbers its writes with sequences, so that a repeated write is applied at
+ * most once. A <b>joint write</b> commits a transaction in several partitions that share a log,
+ * with one entry. Each partition writes its <b>share</b> of the mutations. Only the apply thread
+ * may use this class.
  */
 public final class RowHandler {
 
@@ -75,6 +82,10 @@ public final class RowHandler {
     return rows.validate(share, rows.rows().lookup(), rules, next, rows.locks());
   }
 
+  /**
+   * Applies this partition's share. It checks nothing, because the leader has validated the write
+   * before logging it. The first partition also records the commit in the session.
+   */
   ApplyResult joint(JointWrite write) {
     HlcTimestamp at = state.commandAt();
     int partition = state.identity().orElseThrow().self().partition();
@@ -91,11 +102,13 @@ public final class RowHandler {
     return new ApplyResult.At(at);
   }
 
+  /** Writes a block of rows under one stamp. */
   ApplyResult bulk(RowCommand.Bulk bulk) {
     return checkWritable(bulk.block().firstKey())
         .orElseGet(() -> rows.bulk(bulk, RoutingRules.of(state), state.commandAt()));
   }
 
+  /** Settles a conflict record: replays or drops its lost version. */
   ApplyResult settle(RowCommand.Settle settle) {
     return checkWritable(settle.id().key())
         .orElseGet(() -> rows.settle(settle, RoutingRules.of(state), state.commandAt()));
@@ -105,6 +118,7 @@ public final class RowHandler {
     ChangeBatch batch = remote.batch();
     OriginPartition origin = batch.source().origin();
     Cursor cursor = cursors.getOrDefault(origin, Cursor.NONE);
+    // A departing region is sealed once the other regions have ended their links with it.
     Optional<Refusal> outdated =
         state.departures().isSealed(origin.origin())
             ? Optional.of(DepartureRefusals.SEALED)
@@ -146,11 +160,15 @@ public final class RowHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /** Whether the partition is initialized, and the origin is another region. */
   private boolean takesChangesOf(Origin origin) {
     return state.identity().isPresent() && !state.identity().get().self().origin().equals(origin);
   }
 
-  /** Whether a merge may have brought slots that a batch split by this layout leaves out. */
+  /**
+   * Whether a merge of partitions may have brought this one further slots since this version of the
+   * region's layout. A batch that was divided by that version leaves their rows out.
+   */
   private boolean hasTakenSlotsSince(long layoutVersion) {
     return !state.split().merged().isEmpty()
         && layoutVersion < state.identity().orElseThrow().layoutVersion();

@@ -7,10 +7,11 @@ import java.util.Optional;
 
 /**
  * A period for which a replica lacks history, because it got rows from another replica without
- * their old versions: by installing a state, or in a split or merge. Until a {@link HistoryCopy}
- * closes the gap, reads as of a time before {@code upTo} are refused for all tables.
+ * their old versions: by installing that replica's whole state, or in a split or merge of
+ * partitions. Until a {@link HistoryCopy} has fetched those versions from a source replica, reads
+ * as of a time before {@code upTo} are refused for all tables.
  *
- * @param upTo the time of the replica's log when it had the rows
+ * @param upTo the time of the replica's log when it got the rows
  * @param sourceTime a replica whose log has reached this time has the missing history. After a
  * split or merge, that is true of the replicas of the partition that gave the rows; other replicas
  * of the partition that took them must be past {@code upTo}

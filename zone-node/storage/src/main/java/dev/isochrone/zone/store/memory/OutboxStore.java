@@ -10,8 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores the changes that peers have not acknowledged yet, in memtables and engine. The apply
- * thread appends and trims; any thread reads slices.
+ * Stores the changes that peers have not acknowledged yet, in memtables and in the engine on disk.
+ * Changes have consecutive numbers, their <b>sequences</b>, and the outbox has those after {@code
+ * trimmed}, up to {@code last}. The apply thread appends changes, and <b>trims</b> (deletes) the
+ * oldest ones. Any thread reads <b>slices</b>: ranges of changes to send.
+ *
+ * <p>An <b>install</b> replaces the store's whole content by the state of another replica.
  */
 public final class OutboxStore {
   private final ReadSource source;

@@ -11,12 +11,15 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the rows of a snapshot, and skips the ranges that are known to have only tombstones
- * ({@link DeadRanges}). It reads the <b>gaps</b> between these ranges, with a new seek for each.
+ * Iterates over the rows of a snapshot, and skips the <b>dead ranges</b>, which are known to have
+ * only tombstones ({@link DeadRanges}). Otherwise each poll of a queue table would read the
+ * tombstones of all finished jobs. It reads the <b>gaps</b> between these ranges, with a new seek
+ * for each.
  *
  * <p>It returns the tombstones that it meets in a gap, so that callers can bound their work. A
  * sequence of tombstones without a live row is a <b>stretch</b>. It notes each stretch as a new
- * dead range, which the next reader skips. Not thread-safe.
+ * dead range, which the next reader skips. "Before" and "after" follow the direction of the scan.
+ * Not thread-safe.
  */
 public final class SkippingRows extends AbstractIterator<KeyedRow>
     implements PeekingIterator<KeyedRow> {
@@ -26,12 +29,17 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
    */
   private static final int STRETCH_MIN = 16;
 
-  /** A longer stretch is noted in parts, while the writes since the snapshot are still known. */
+  /**
+   * A longer stretch is noted in parts. {@code DeadRanges} must cut the keys that were written
+   * since the snapshot out of a note, and ignores a note that comes so late that it has forgotten
+   * them.
+   */
   static final int STRETCH_MAX = 1_024;
 
   private final StoreSnapshot snapshot;
   private final DeadRanges dead;
   private final ScanDirection direction;
+  /** The time of the read. Only the dead ranges that hold at this time are skipped. */
   private final HlcTimestamp at;
   private final StoredKeyRange range;
 
@@ -92,6 +100,7 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
 
   /** The keys up to the next dead range, and the current stretch in them. */
   final class Gap {
+    /** The dead range that ends the gap; null if the gap reaches the end of the scan. */
     private final @Nullable DeadRange end;
     private final StoredKeyRange keys;
     private final Iterator<KeyedRow> rows;
@@ -101,6 +110,7 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
 
     private boolean followsDeadRange;
     private Tombstones tombstones = Tombstones.NONE;
+    /** The number of tombstones in the stretch, and their span from the first to the last. */
     private DeadRange.Weight weight = DeadRange.Weight.NONE;
 
     private Gap(StoredKeyRange rest, boolean followsDeadRange) {
@@ -141,6 +151,11 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
       }
     }
 
+    /**
+     * Ends a stretch of which the real end is unknown. The snapshot also calls this when it closes,
+     * for each gap in its {@code unfinished} set, so that a scan which stops early still helps the
+     * next one.
+     */
     void endStretchAtLastTombstone() {
       endStretch(before(keys, after(keys, weight.span())), /* precedesDeadRange= */ false);
     }

@@ -24,19 +24,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes partition metadata in a store. Each map entry and each optional part has its own key, so
- * a flush writes only what changed. The <b>checkpoint record</b> has the rest, with the log
- * position, and is written every time. It is unrelated to the checkpoints of a store's files.
+ * Encodes partition metadata in a store: what a partition keeps besides its rows, outbox changes,
+ * conflict records and sessions. Each map entry and each optional part has its own key, so a flush
+ * writes only what changed. The <b>checkpoint record</b> has the rest, with the log position, and
+ * is written every time. It is unrelated to the checkpoints of a store's files.
+ *
+ * <p>A release refuses a store that has a key which it does not know. So an optional part is not
+ * written before it differs from its default. In the checkpoint and lineage records, the last
+ * fields are likewise left out where they add nothing.
  */
 public final class PartitionMetadataCodec {
   private static final Bytes CHECKPOINT = Bytes.wrap(new byte[] {0});
+  /** Present while a state from another replica replaces the store's content. */
   private static final Bytes INSTALLING = Bytes.wrap(new byte[] {1});
+  /**
+   * Whether the partition has lost changes with older disks, and how it numbers its outbox since.
+   */
   private static final Bytes LINEAGE = Bytes.wrap(new byte[] {2});
+  /** The regions that are leaving the cluster, or have left it. */
   private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
+  /**
+   * Present if the partition keeps replaced versions of other regions until these regions have
+   * decided whether they are lost writes.
+   */
   private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
+  /** What the partition remembers of the tombstones that it has removed. */
   private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
   private static final Bytes FREEZE = Bytes.wrap(new byte[] {6});
+  /** The progress of the partition's splits and merges. */
   private static final Bytes SPLIT = Bytes.wrap(new byte[] {9});
+  /**
+   * The starts of the log for which some peer has yet to confirm that the disks are not older ones.
+   */
   private static final Bytes UNVERIFIED = Bytes.wrap(new byte[] {10});
 
   private PartitionMetadataCodec() {}
@@ -129,7 +148,10 @@ public final class PartitionMetadataCodec {
     }
   }
 
-  /** Whether an install was interrupted. The rest of the content is then invalid. */
+  /**
+   * Whether an install, which replaces the content by another replica's state, was interrupted. The
+   * rest of the content is then invalid.
+   */
   public static boolean isInstalling(KvSnapshot snapshot) {
     return snapshot.get(ColumnFamily.META, INSTALLING).isPresent();
   }
@@ -221,6 +243,7 @@ public final class PartitionMetadataCodec {
   private static Bytes lineage(Lineage lineage) {
     ByteWriter out = new ByteWriter(40);
     out.u64(lineage.offset()).u64(lineage.renumbered()).u64(lineage.oldest());
+    // No region has the origin 0, so it stands for no loss.
     out.u32(lineage.loss().map(loss -> loss.peer().number()).orElse(0));
     out.u64(lineage.loss().map(Lineage.Loss::position).orElse(0L));
     lineage
@@ -283,6 +306,7 @@ public final class PartitionMetadataCodec {
     }
   }
 
+  /** Writes an identity. An absent one is all zeros, because no region has the origin 0. */
   static void identity(ByteWriter out, Optional<PartitionIdentity> identity) {
     if (identity.isEmpty()) {
       out.u32(0).u32(0).u64(0).varint(0);

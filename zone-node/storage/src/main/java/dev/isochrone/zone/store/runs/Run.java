@@ -96,6 +96,7 @@ final class Run {
     }
   }
 
+  /** A data block that {@code dataPastCache} keeps for the next get. */
   private record Kept(BlockHandle handle, Block block) {}
 
   private record Section(Block index, BloomFilter filter) {}
@@ -179,6 +180,7 @@ final class Run {
   enum Location {
     ABSENT,
     CACHE,
+    /** Not known without a read of the file. */
     FILE
   }
 
@@ -409,7 +411,9 @@ final class Run {
     private final Block[] blocks = new Block[DATA + 1];
     private final int[] positions = new int[DATA + 1];
     private final int[] left = new int[DATA + 1];
+    /** The level that the walk is at; -1 before the root is entered, and at the end. */
     private int level = -1;
+    /** The number of index and data blocks that it has entered, without the root. */
     private int blocksRead;
 
     // The part of the file that it has read ahead.
@@ -425,7 +429,8 @@ final class Run {
     }
 
     private void enter(Block block) {
-      // Only the first and the last block of a level can have keys outside the range.
+      // Only the first and the last block of a level can have keys outside the range. A block is
+      // neither if the first descent to the data is over, and its parent has further children left.
       boolean isInside = blocksRead > DATA && left[level] > 0;
       blocks[++level] = block;
       int first = isInside ? 0 : block.seek(walk.from());
@@ -471,6 +476,10 @@ final class Run {
       return level >= 0;
     }
 
+    /**
+     * Reads the block below an entry. The first few blocks of a scan go through the cache. After
+     * them, an ascending scan reads several data blocks from the file at once.
+     */
     private Block child(Block parent, int position) {
       BlockHandle handle = childOf(parent, position);
       if (blocksRead < CACHED_BLOCKS_PER_SCAN) {

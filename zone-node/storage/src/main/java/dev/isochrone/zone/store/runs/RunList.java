@@ -25,14 +25,20 @@ import java.util.stream.Stream;
 
 /**
  * All runs of a store at one commit, read as one sorted map. The keys are divided into ranges, and
- * each range has a {@link RunStack}, whose newest run with a key has its value.
+ * each range has a {@link RunStack}, whose newest run with a key has its value. An empty value is a
+ * deletion.
+ *
+ * <p>Earlier releases kept the rows in the embedded database Xodus. A <b>conversion</b> copies them
+ * into runs in key order. Until it ends, reads use Xodus, and writes go to both.
  *
  * @param stacks ascending. The first one also has the keys before its own begin
  * @param unconverted present while Xodus still has all rows, before the end of a {@link
  * Conversion}. The runs then have each change, but may lack the unchanged entries from this key on
- * @param cleared dropped tables that readers skip, until neither Xodus nor a stack has their
- * entries
- * @param withoutTuples tables that have no {@linkplain RunKeys tuple entries}. None in a conversion
+ * @param cleared the ids of dropped tables that readers skip, until neither Xodus nor a stack has
+ * their entries
+ * @param withoutTuples the ids of tables that have no {@linkplain RunKeys tuple entries}: the small
+ * second entry of each row, which orders a table by its primary key across slots. An index can do
+ * without them. Empty during a conversion
  */
 record RunList(
     List<RunStack> stacks,
@@ -92,7 +98,10 @@ record RunList(
     return runs().mapToLong(Run::bytes).sum();
   }
 
-  /** The list in which other stacks take the place of this many. */
+  /**
+   * The list in which {@code others} take the place of {@code count} stacks, from position {@code
+   * first} on.
+   */
   RunList replace(int first, int count, List<RunStack> others) {
     List<RunStack> next = new ArrayList<>(stacks);
     next.subList(first, first + count).clear();
@@ -119,12 +128,18 @@ record RunList(
     return get(key, /* caches= */ true);
   }
 
+  /**
+   * The value of a key; empty if it is absent, deleted or of a cleared table.
+   *
+   * @param caches whether a block that is read from the disk is kept in the cache
+   */
   Optional<Bytes> get(Bytes key, boolean caches) {
     return (stacks.isEmpty() || isCleared(key))
         ? Optional.empty()
         : stacks.get(positionOf(key)).get(key, caches);
   }
 
+  /** Whether a get of this key would have to read a file. */
   boolean needsDisk(Bytes key) {
     return !stacks.isEmpty() && stacks.get(positionOf(key)).needsDisk(key);
   }
