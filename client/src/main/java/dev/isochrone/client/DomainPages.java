@@ -29,7 +29,9 @@ final class DomainPages implements RowScan.Pages {
   private final ScanOptions options;
   private final Function<ScanOptions, RowScan> open;
   private TableSpec table;
+  /** The number of rows returned so far, which count against the limit in later domains. */
   private long rows;
+  /** The scan of the present domain; null before its first page. */
   private @Nullable RowScan scan;
 
   /**
@@ -61,6 +63,8 @@ final class DomainPages implements RowScan.Pages {
             .prefix()
             .map(new ScopePaths(known, spec)::findDomains)
             .orElse(spec.placement().homeDomains());
+    // The token records the version of the table's home rule at the first page. If the rule changes
+    // later, rows may have changed domains, and `requireUnchanged` refuses.
     DomainToken from = DomainToken.decode(resume, domains, spec.versions().rule());
     Outcome<ScanPage<ScannedRow>> outcome = FieldPath.toOutcome(() -> read(from));
     requireSameTable(resume);

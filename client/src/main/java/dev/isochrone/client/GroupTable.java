@@ -26,8 +26,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes the table of a consumer group. It has one row with the feed's definition, one
- * with the position of each shard, and one for each member. All reads are strong. Thread-safe.
+ * Reads and writes the table in which a consumer group keeps its state. The <b>members</b> of a
+ * group are clients that share the work of reading one feed. The feed is divided into
+ * <b>shards</b>, and a shard's <b>position</b> says how far it is consumed. The table has one row
+ * with the feed's definition, one with the position of each shard, and one for each member. All
+ * reads are strong. Thread-safe.
  */
 record GroupTable(IsochroneClient client, Table table) {
   private static final KeyForm DEFINITION = new KeyForm.Typed(GroupRows.DEFINITION);
@@ -43,6 +46,11 @@ record GroupTable(IsochroneClient client, Table table) {
   /** The feed of a group, under the present name of its table. */
   record Source(Definition feed, FollowedTable table) {}
 
+  /**
+   * Reads the group's feed; empty if the group has no definition yet. The followed table may have
+   * been renamed, or replaced by a load. So it is looked up by the table id in the positions'
+   * tokens (0 if none has a token), and then by the identity in the definition.
+   */
   Optional<Source> findSource() throws RefusedException {
     Optional<Document> row = table.get(DEFINITION, Consistency.STRONG).document();
     if (row.isEmpty()) {
@@ -110,7 +118,8 @@ record GroupTable(IsochroneClient client, Table table) {
   }
 
   /**
-   * Runs the effects and moves a shard in one transaction, if the shard is still at {@code from}.
+   * Runs the effects and advances a shard's position in one transaction, if the position is still
+   * {@code from}. Otherwise it does neither, and returns false.
    */
   boolean advance(int shard, Position from, Position to, Transaction.Body effects)
       throws RefusedException {

@@ -95,7 +95,8 @@ sealed interface RowRequest<V> {
    *
    * @param rows valid for {@link WriteRequest}
    * @param tableId refuses any other table of this name; empty if any will do
-   * @param isBlock see {@link WriteRequest#isBlock}
+   * @param isBlock whether the rows need only share their home and partition, instead of their
+   * partition key
    */
   record Write(
       TableName table,
@@ -180,6 +181,8 @@ sealed interface RowRequest<V> {
     public Outcome<WriteAnswer> answer(
         OperationAnswer answer, SharedHeader shared, RequestId id, Route route) {
       Outcome<WriteAnswer> outcome = OperationWire.writeAnswer(answer, shared, id);
+      // If the caller left the region in the key empty, the client has chosen it, and the answer
+      // tells the caller the complete key.
       return route.isRegionFilled()
           ? outcome.map(written -> written.withKey(route.key()))
           : outcome;

@@ -4,7 +4,11 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Refusal;
 import java.util.Optional;
 
-/** An event that {@link LinkSender} handles. */
+/**
+ * An event that {@link LinkSender} handles. That state machine sends the outbox of one partition to
+ * one peer region, over one stream at a time. The outbox numbers its changes with <b>sequences</b>.
+ * A {@code session} is the number of a stream.
+ */
 public sealed interface SenderEvent {
   /**
    * The current time. The sender has no other clock, so the driver sends a tick before any event
@@ -15,6 +19,8 @@ public sealed interface SenderEvent {
   /**
    * The outbox has new changes or a newer closed timestamp.
    *
+   * @param announced its last sequence, with the closed timestamp that holds once everything up to
+   * it has arrived
    * @param settled all peers have applied everything up to this sequence; sent with the next batch
    */
   record OutboxAdvanced(OutboxWatermark announced, long settled) implements SenderEvent {}
@@ -70,7 +76,9 @@ public sealed interface SenderEvent {
   record Acked(long session, long sequence, HlcTimestamp frontier, HlcTimestamp resolved)
       implements OnStream {}
 
-  /** The peer found a gap; sending must continue after the sequence. */
+  /**
+   * The peer found a gap; sending must continue after the sequence. Unrelated to {@code Unpaused}.
+   */
   record Resumed(long session, long sequence) implements OnStream {}
 
   /** The stream's send buffer is full. */

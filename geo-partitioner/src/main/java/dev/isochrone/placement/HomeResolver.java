@@ -19,9 +19,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a row's home region. The first of these that exists decides: a moved home for the row's
- * partition key, one for its home value, one for the region that the table's home rule gives, and
- * finally that region itself. All methods are pure functions.
+ * Resolves a row's home region. The table's <b>home rule</b> computes a region from the key, for
+ * example eu-west for the country {@code FR}. The directory can override the rule with <b>moved
+ * homes</b>. The first of these that exists decides:
+ *
+ * <ol>
+ * <li>a move of the row's partition key, such as one customer;
+ * <li>a move of its <b>home value</b>, the value in the rule's only column, such as {@code FR};
+ * <li>a move of all rows that the rule gives to one region, as after a failover;
+ * <li>the region that the rule gives.
+ * </ol>
+ *
+ * <p>All methods are pure functions.
  */
 final class HomeResolver {
   /** The epoch of every home that follows from a rule. A moved home has a greater one. */

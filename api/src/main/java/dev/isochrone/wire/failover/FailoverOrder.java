@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An operator's request to give the rows of a region to other regions.
+ * An operator's request for a failover, which gives the rows of a region to other regions.
  *
  * @param heir the new home, in tables that allow it; empty: the nearest region with a copy
  * @param isIsolated the operator's statement that no client reaches the region. Required unless
- *     region leases are in force
+ * region leases are in force
  * @param previewedHeirs if present, the order is refused unless each table gets this heir; a table
- *     without an entry must get none
- * @param keepsAll the heirs revert nothing, so they may keep parts of transactions. This also ends
- *     the reverts of an earlier failover
+ * without an entry must get none
+ * @param keepsAll normally the heirs undo the region's writes after the cut, so that no transaction
+ * is torn. If true, they undo nothing, and so may keep parts of transactions. If an earlier
+ * failover is still undoing writes, that ends too
  */
 public record FailoverOrder(
     Region region,

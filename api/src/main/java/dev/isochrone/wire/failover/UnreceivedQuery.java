@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Asks a partition of a failed region for the writes that its heirs have not received, for the
- * preview of a failover.
+ * Asks a partition of a failed region for the writes that its heirs have not received. The preview
+ * of a failover uses the answer to show what would be lost.
  *
  * @param heirs the heirs, and also the new homes of rows that are still on their way from the
  * region
@@ -18,11 +18,11 @@ public record UnreceivedQuery(int partition, List<Heir> heirs) {
   }
 
   /**
-   * What an heir inherits, and what it has.
+   * What an heir inherits, and which changes it has received.
    *
    * @param tables the ids of the tables that it inherits
-   * @param positions for each partition of the heir, the last change that it has from the asked
-   * partition
+   * @param positions by the id of each partition of the heir, the position in the asked partition's
+   * outbox of the last change that it has received
    */
   public record Heir(Region region, Set<Integer> tables, Map<Integer, Long> positions) {
     public Heir {

@@ -116,7 +116,13 @@ final class BenchRunner implements AutoCloseable {
     }
   }
 
-  /** Measures every workload of the plan at every concurrency level. */
+  /**
+   * Measures every workload of the plan at every concurrency level. A warm-up precedes each
+   * workload, and a short run that lets the queues settle precedes each level. Neither counts.
+   *
+   * @param started the workloads that have their own tables and threads, which the caller has
+   * started
+   */
   List<WorkloadResult> run(BenchPlan plan, RequestFactory.Started started)
       throws InterruptedException {
     List<WorkloadResult> results = new ArrayList<>();
@@ -147,7 +153,10 @@ final class BenchRunner implements AutoCloseable {
     return results;
   }
 
-  /** Measures the lag of puts at the plan's rate, then the staleness without writes. */
+  /**
+   * Measures how long puts at the plan's rate take to reach the copy in another region, and then
+   * the staleness of that copy without writes.
+   */
   LagReport runLag(BenchPlan plan, LagProbe probe)
       throws InterruptedException, RefusedException, InputException {
     probe.checkHasCopy(rows.key(0));

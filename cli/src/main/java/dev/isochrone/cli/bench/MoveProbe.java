@@ -16,7 +16,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Moves the rows of a pinned table away and back, for {@code bench --move-to}. */
+/**
+ * Moves the rows of a pinned table away and back, for {@code bench --move-to}, which measures how a
+ * move of their home delays puts. A pinned table gives all its rows one home.
+ *
+ * @param home the region that the table is pinned to
+ * @param other the region to which the rows move in between
+ */
 record MoveProbe(Homes homes, TableName table, Region home, Region other) {
   /** One repetition: a move to a region, and the puts around it. */
   record Run(Region to, RunResult puts) {}
@@ -44,6 +50,7 @@ record MoveProbe(Homes homes, TableName table, Region home, Region other) {
       throw new InputException(
           "--move-to needs a table that is pinned to another region than " + other);
     }
+    // Previews a move to the pinned region. That changes nothing only if the rows are still there.
     if (!client
         .homes()
         .preview(name, HomeScope.region(pinned.region()), pinned.region())

@@ -26,6 +26,11 @@ final class Jdbc {
     T read(ResultSet row) throws SQLException;
   }
 
+  /**
+   * The SQLSTATEs of failures that may pass: the classes for connections (08), rollbacks (40),
+   * objects in the wrong state (55), operator intervention (57) and system errors (58); lack of
+   * resources such as disk, memory or connections; and the timeout of an idle transaction.
+   */
   private static final Pattern TRANSIENT = Pattern.compile("(08|40|55|57|58)...|53[0-3]00|25P03");
 
   private Jdbc() {}

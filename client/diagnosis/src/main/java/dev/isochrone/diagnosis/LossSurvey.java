@@ -66,6 +66,8 @@ final class LossSurvey {
   }
 
   RegionLoss loss() {
+    // The counts are of users' tables only. A table "survives" if it has `survive = 'region'`, so
+    // that a failover loses none of its acknowledged writes.
     List<TableSpec> tables =
         inherited.stream().filter(table -> !table.attributes().links().isInternal()).toList();
     // While another failover is open, no table counts as surviving, because a second failover can
@@ -83,6 +85,7 @@ final class LossSurvey {
         List.copyOf(withoutHeir));
   }
 
+  /** Whether the rows would get their heirs without an operator, and how, or why not. */
   private Recovery recovery() {
     List<Voter> voters = responses.voters();
     long remaining =

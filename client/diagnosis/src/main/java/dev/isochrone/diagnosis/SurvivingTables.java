@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds what weakens the promise of tables with {@code survive = 'region'}. Pure. */
+/**
+ * Finds what weakens the promise of <b>surviving</b> tables, those with {@code survive = 'region'}:
+ * a commit is acknowledged only when no failover would lose it. Pure.
+ */
 public final class SurvivingTables {
   private SurvivingTables() {}
 

@@ -5,6 +5,10 @@ package dev.isochrone.consensus.ratis;
  * order, and never of a term that is already lost. Ratis reports readiness on the thread that
  * applies entries and loss on any other thread, so one can overtake the other.
  *
+ * <p>A term normally passes through {@code onElected}, {@code tryAnnounce} when Ratis is ready,
+ * {@code startServing} after the state machine was told, {@code onLost}, and {@code takeLostTerm}.
+ * But {@code onLost} can come at any point after the first.
+ *
  * <p>Thread-safe. {@link #tryAnnounce} and {@link #takeLostTerm} must be called under the lock of
  * the state machine.
  */

@@ -40,7 +40,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adapts Ratis' state machine callbacks to {@link ReplicatedStateMachine}. It contains no state of
  * the database. It also purges the log, and tracks the install of a state (Raft's snapshot) for the
- * guards that correct Ratis.
+ * <b>guards</b>, our classes that intercept Ratis' messages to work around its faults.
+ *
+ * <p>An install takes these steps. The leader names the first entry of its log, and Ratis calls
+ * {@code notifyInstallSnapshotFromLeader}, which fetches and installs a state. Ratis notices the
+ * result only when the request is repeated. It then calls {@code pause} and {@code reinitialize},
+ * and continues after the installed position.
  *
  * <p>Ratis calls from its updater thread (apply, readiness), under its server lock (append, loss of
  * leadership) and from its RPC threads (install). All calls to the state machine that must not
@@ -65,6 +70,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private volatile long keptEntriesMax;
 
   private final PurgeSteps purgeSteps = new PurgeSteps();
+  /** Whether the last step of a purge has left more to purge. */
   private volatile boolean isPurging;
   private volatile boolean isRejoining;
   private volatile boolean isRejectedByLeader;
@@ -84,6 +90,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
    */
   private volatile long configurationTerm;
 
+  /**
+   * The entry that the leader's request has named, from the start of an install until it fails or
+   * Ratis continues with the state. Otherwise null.
+   */
   private volatile @Nullable TermIndex runningInstall;
 
   /**
@@ -209,10 +219,11 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * The last applied entry, if a leader of this term must have it too. {@link DivergenceGuard}
-   * compares it with that leader's log. Empty if that leader was deposed, an entry of its term was
-   * applied, or the group has not started. It never waits for the start, because the start needs
-   * the lock of {@link GroupGate}, which the caller holds.
+   * The last applied or durable entry, if a leader of {@code leaderTerm} must have it too, because
+   * it was committed in an earlier term. {@link DivergenceGuard} compares it with that leader's
+   * log. Empty if that leader was deposed, an entry of its term was applied, or the group has not
+   * started. It never waits for the start, because the start needs the lock of {@link GroupGate},
+   * which the caller holds.
    */
   Optional<LogPosition> appliedBefore(long leaderTerm) {
     TermIndex last = getLastAppliedTermIndex();
@@ -404,7 +415,11 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     return runningInstall;
   }
 
-  /** See {@link InstallGuard}. Null if Ratis waits for nothing. */
+  /**
+   * Non-null while a state is installed, but Ratis has not noticed that: the entry that the
+   * leader's request has named. {@link InstallGuard} then repeats that request, because its leader
+   * may have died.
+   */
   @Nullable TermIndex unfinishedInstall() {
     return unfinishedInstall;
   }

@@ -6,10 +6,13 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.Map;
 
 /**
- * How far the rows of one table and domain are restored, as a row of {@link BackupTables#STATE}. An
- * interrupted restore continues from here.
+ * How far the restore of a backup has come with the rows of one table in one residency domain. It
+ * is stored as a row of {@link BackupTables#STATE}, and an interrupted restore continues from here.
  *
+ * @param table the name under which the table is restored
+ * @param domain empty for rows without a residency domain
  * @param source names the cluster and the table of the backup
+ * @param moment the packed hybrid time as of which the rows are restored
  * @param tableId the id of the new table; 0 until it exists
  * @param homeVersion the home version when the writing began. A later failover may have lost
  * restored rows

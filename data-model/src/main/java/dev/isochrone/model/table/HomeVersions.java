@@ -17,15 +17,18 @@ import java.util.TreeSet;
  * that move take the number of their move as their home epoch, so the first write at a new home
  * wins over all versions from the old one.
  *
+ * <p>A failover is <b>open</b> until the heirs have received all that the failed region wrote. Its
+ * cut is <b>open</b> until the heirs have undone the writes after the cut's time.
+ *
  * <p>The list of cuts also records losses: if a region has lost writes in another way, as by a
  * start from older disks, it gets a {@link Cut} that reverts nothing.
  *
  * @param current the home version: the number of the last change; 0 before the first one
- * @param failovers regions whose rows were taken from them, with the version that did it. A region
- * stays here until the heirs have received all that it wrote
- * @param leases what fences a region before its failover
+ * @param failovers the regions with an open failover, each with the home version that took its rows
+ * @param leases the policy of region leases, which stop a region before its failover
  * @param cuts the open ones and the last that have ended, oldest first
- * @param standbys for each region that has any, the regions that its failover would avoid as heirs
+ * @param standbys by home region, the regions that its failover would avoid as heirs, because they
+ * are away or behind. A home that avoids none has no entry
  * @param returning the failed-over regions that keep up again, and so {@linkplain #counts count}
  */
 public record HomeVersions(
@@ -232,8 +235,10 @@ public record HomeVersions(
   }
 
   /**
-   * Whether the rows that {@code formerHome} lost at this version are served without waiting for
-   * its freeze. That is so if its open failover happened at that version or later.
+   * Whether the new home serves the rows that {@code formerHome} lost at this version without
+   * waiting for a freeze there. A planned move waits until the former home has stopped writing; a
+   * failover can't. So this is true if the former home's open failover happened at that version or
+   * later.
    */
   public boolean isForced(Region formerHome, int version) {
     return failovers.getOrDefault(formerHome, 0) >= version;

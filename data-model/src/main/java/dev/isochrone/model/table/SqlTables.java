@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * what their digest is. A table is <b>in use</b> unless it is dropped, or is the hidden table of a
  * load or staged commit. Pure.
  *
+ * <p>SQL stores an index or a sequence as a table of its own, which names its <b>owner</b>. A table
+ * also names its <b>parents</b>: the targets of its foreign keys, or the sources of a materialized
+ * view.
+ *
  * <p>The constants are indexes over the tables. If {@code all} are the values of a {@link
  * SharedMap}, these indexes are remembered, and are updated only for the tables that have changed
  * since the last answer.
@@ -103,8 +107,8 @@ public record SqlTables(Collection<TableSpec> all) {
   }
 
   /**
-   * A hash of the ids and versions of all tables in use, whatever their order. DDL names it, so
-   * that it is refused if any table has changed meanwhile.
+   * A hash of the ids and versions of all tables in use, whatever their order. A request for DDL
+   * carries the digest that it is based on, and is refused if any table has changed meanwhile.
    */
   public long digest() {
     return DIGEST.of(all);

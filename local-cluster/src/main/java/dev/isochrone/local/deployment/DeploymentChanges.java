@@ -11,7 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a local deployment after nodes or regions have come or gone. Pure. */
+/**
+ * Computes the file that describes a cluster on one machine, after nodes or regions have come or
+ * gone. Nodes that have gone stay in the file as {@code lost}, because the other servers remember
+ * their names and addresses, which must not be used again. Pure.
+ */
 record DeploymentChanges(LocalDeploymentFile file) {
 
   /** Returns the cluster with one more region, whose servers have addresses of their own. */

@@ -11,22 +11,26 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The cluster directory that a controller serves to nodes and clients. It combines both
- * directories: the controller's own region comes from the region directory and includes Raft
- * endpoints; everything else comes from the global directory. A region that is disconnected from
- * all others can therefore still inform its own nodes about each other.
+ * The cluster directory that a controller serves to nodes and clients. Controllers keep two
+ * directories. The <b>global</b> one has the tables and regions. Each region also has a <b>region
+ * directory</b> with its own nodes and partitions, and <b>publishes</b> its changes to the global
+ * one.
+ *
+ * <p>The view combines both: the controller's own region comes from the region directory and
+ * includes Raft endpoints; everything else comes from the global directory. A region that is
+ * disconnected from all others can therefore still inform its own nodes about each other.
  *
  * <p>The version of the view is the global version plus the number of changes that the region has
  * not published yet. A publication raises the global version by exactly that number. So the version
  * never decreases from one view to a later one, and a publication alone changes neither content nor
  * version.
  *
- * <p>There is no view before each of the first regions has placed its partitions. A partition's log
- * starts with the list of peer regions that receive its changes; a region that joins later gets
- * copies instead.
+ * <p>There is no view before each of the cluster's first regions has placed its partitions on
+ * nodes. The reason is that a partition's log starts with the list of peer regions that receive its
+ * changes. A region that joins later gets a copy of all rows instead.
  *
- * <p>Two views of a region can be compared only if neither of their two versions decreased, so
- * callers that keep a view must compare both.
+ * <p>A view is known to be at least as new as another one only if neither its global nor its region
+ * version is lower, so callers that keep a view must compare both.
  *
  * @param global the global directory it is based on
  * @param region the region directory it is based on

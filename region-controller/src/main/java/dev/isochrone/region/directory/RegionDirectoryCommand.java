@@ -3,10 +3,14 @@ package dev.isochrone.region.directory;
 import dev.isochrone.placement.PartitionEntry;
 import java.util.List;
 
-/** A change of a region directory. Commands are idempotent and may arrive late. */
+/**
+ * A change of a region directory, in which a region's controllers keep its nodes and the layout of
+ * its partitions. Commands are idempotent and may arrive late.
+ */
 public sealed interface RegionDirectoryCommand {
   /**
-   * A command of a feature, whose package has its rules. The commands below found the directory.
+   * A command that a feature defines and applies in its own package. The other commands in this
+   * file only create or restore the directory.
    */
   non-sealed interface Feature extends RegionDirectoryCommand {
     /** Applies the command to a directory that is bound to its region. A pure function. */

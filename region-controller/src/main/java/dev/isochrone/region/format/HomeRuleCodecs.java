@@ -9,7 +9,11 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.HomeRule;
 
-/** Encodes home rules. */
+/**
+ * Encodes and decodes home rules, by which a table computes each row's home from its key. A rule is
+ * stored as one byte for its kind, which is one of the constants, and then its body with a length
+ * in front.
+ */
 final class HomeRuleCodecs {
   private static final int BY_VALUE = 1;
   private static final int PINNED = 2;

@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
  * answer is recorded as the end of the cut.
  * </ol>
  *
- * <p>Thread-safe; never blocks.
+ * <p>The base class runs an attempt for each cut in rounds. An attempt yields the command for the
+ * next stage, or an <b>obstacle</b>: a text that says what the cut waits for. Thread-safe; never
+ * blocks.
  */
 final class CutDriver extends OperationDriver<AdvanceCut> {
   private static final Logger LOG = LoggerFactory.getLogger(CutDriver.class);

@@ -13,7 +13,14 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** A change of homes. Controllers of the first release can't read it. */
+/**
+ * A command of the global directory that changes the homes of rows, or the state of a failover.
+ * Controllers of the first release can't read it.
+ *
+ * <p>A {@code HomeRequest} makes a command safe to repeat: it has an id, and the home version that
+ * the caller knew. A failover is <b>open</b>, and its region <b>marked</b> as failed over, from
+ * {@code FailOver} until {@code EndFailover}.
+ */
 public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
@@ -26,9 +33,12 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Gives the rows of a scope another home. Changes nothing if they have it.
+   * Gives the rows of a <b>scope</b> another home. A scope is a partition key, a value of the home
+   * column, or all rows that the table's home rule gives to one region. Changes nothing if they
+   * have that home.
    *
    * @param id id of the table
+   * @param path the scope, and the wider scopes that contain it
    */
   record MoveHome(
       HomeRequest request, TableName table, int id, ScopePath path, Region to, MoveReason reason)
@@ -46,16 +56,19 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
       implements HomeCommand {}
 
   /**
-   * Takes an open cut to its next stage. Changes nothing if the cut or the homes have changed since
-   * the heirs answered.
+   * Takes an open cut to its next stage. The controllers first ask the heirs for the time of the
+   * cut, and record it. The heirs then undo the later writes, and the controllers record the cut's
+   * end. Changes nothing if the cut or the homes have changed since the heirs answered.
    *
+   * @param homeVersion the home version at which the heirs were asked
    * @param time that of the cut if it has none yet, else that of its end
    */
   record AdvanceCut(Cut cut, int homeVersion, HlcTimestamp time) implements HomeCommand {}
 
   /**
-   * Lets writes wait for a failed-over region again, and raises the home version. If {@code counts}
-   * is false, writes stop waiting for the region instead.
+   * Lets writes wait for a failed-over region again, and raises the home version. Write concerns
+   * and DDL skip such a region until it is back and keeps up. If {@code counts} is false, writes
+   * stop waiting for the region instead.
    *
    * @param version the home version of the failover; nothing changes if the region's open failover
    * has another one

@@ -13,10 +13,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The requests per second that the nodes of a region serve.
+ * The requests per second that the nodes of a region serve, as input for balancing leaders among
+ * them. Several partitions can share a Raft log, and then have the same leader. A log has the id of
+ * its first partition.
  *
- * @param nodes all that store a partition
- * @param leaders by log
+ * @param nodes the report of each node that stores a partition
+ * @param leaders the leader of each log, by the log's id
  */
 record RegionLoad(
     Layout layout, SortedMap<NodeId, NodeLoad> nodes, SortedMap<Integer, NodeId> leaders) {

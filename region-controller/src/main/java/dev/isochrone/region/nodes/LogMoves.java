@@ -18,13 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies the commands that move Raft logs to other nodes, and that divide them. Partitions on the
- * same nodes share a log, which has the id of its first partition.
+ * Applies the commands that move Raft logs to other nodes, and that divide them, to a region's
+ * directory. Partitions on the same nodes share a log, which has the id of its first partition. A
+ * <b>division</b> gives some of them a log of their own.
  *
  * <p>When a move starts, the directory only notes its target, and its <b>hosts</b>: all nodes that
  * may be members until the move ends. For a move from {a, b, c} to {a, b, d}, these are {a, b, c,
  * d}. The leader of the log changes the members of its group, and then reports the end. Only then
- * do the replicas in the layout change. Pure functions, with the same result on each member.
+ * do the replicas in the layout change. Pure functions, with the same result on each controller.
  */
 final class LogMoves {
   private LogMoves() {}
@@ -32,12 +33,19 @@ final class LogMoves {
   /**
    * The fewest partitions that each log must have after a division. It is two while the region may
    * have nodes of 0.3.0, which expect another format in a log with a single partition. A forked
-   * partition proves that the region has no such nodes.
+   * partition, which a split has created within its parent's log, proves that the region has no
+   * such nodes.
    */
   static int sharingMin(Layout layout) {
     return layout.entries().stream().anyMatch(PartitionEntry::isForked) ? 1 : 2;
   }
 
+  /**
+   * Starts a move, or gives a running one another target.
+   *
+   * @param isForMerge whether the log moves to the nodes of the partition that its own partition
+   * will merge into. That merge begins when the move ends
+   */
   static CommandResult<RegionDirectoryState> start(
       RegionDirectoryState state, LayoutCommand.StartMove command, boolean isForMerge) {
     Optional<PartitionEntry> first =
@@ -90,16 +98,23 @@ final class LogMoves {
   }
 
   /**
-   * Ends a move; ignores the report of an earlier one. Splits and merges use moves too ({@link
-   * SlotTransfers}), so the end has four meanings:
+   * Ends a move; ignores the report of an earlier one.
+   *
+   * <p>Splits and merges of partitions use moves too ({@link SlotTransfers}). They have two stages:
+   * the <b>copy</b> of the rows, and then the <b>hand-over</b>, which changes the layout. A move
+   * that changes no members marks each stage. In a merge, a <b>child</b> gives its slots back to an
+   * ancestor, its <b>target</b>. So the end of a move has four meanings:
    *
    * <ul>
    * <li>The copy of a split or merge has ended, and its hand-over begins.
-   * <li>The log of a merging child reports, which is ignored. It ends when the log of its target
-   * does.
+   * <li>The log of a merging child reports, which is ignored. Its move ends when that of its
+   * target's log does.
    * <li>A child's log has reached the nodes of its target, and the merge begins.
    * <li>A plain move or a hand-over has ended, and the layout names the move's nodes.
    * </ul>
+   *
+   * @param isCopiedFirst for a merge that begins now: false begins it with the hand-over, in which
+   * the rows are then copied
    */
   static RegionDirectoryState end(
       RegionDirectoryState state, LayoutCommand.EndMove command, boolean isCopiedFirst) {

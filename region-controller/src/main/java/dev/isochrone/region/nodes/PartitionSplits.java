@@ -18,14 +18,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Splits partitions: a child on the same nodes gets half of the parent's slots. The child shares
- * the parent's log, because each further log slows writes; below format level 4 it has its own.
- * Pure functions, with the same result on each member.
+ * Applies the command that splits a partition to a region's directory: a new partition on the same
+ * nodes, the <b>child</b>, gets half of the parent's slots. The child is <b>forked</b>: it shares
+ * the parent's Raft log, because each further log slows writes. Below format level 4 it has its
+ * own.
+ *
+ * <p>A split has two stages. In the <b>copy</b>, the child gets the rows, and the layout is
+ * unchanged. In the <b>hand-over</b>, the layout has the child, and the rows pause briefly. The
+ * directory marks a running stage with a <b>move</b> of the log that changes no nodes. Pure
+ * functions, with the same result on each controller.
  */
 public final class PartitionSplits {
   private PartitionSplits() {}
 
-  /** Begins to give the upper half of the partition's slots to a new partition. */
+  /**
+   * Begins to give the upper half of the partition's slots to a new partition. A repeated command
+   * does nothing.
+   *
+   * @param isCopiedFirst false begins with the hand-over, in which the rows are then copied
+   */
   static CommandResult<RegionDirectoryState> split(
       RegionDirectoryState state, SplitPartition command, boolean isCopiedFirst, boolean isFork) {
     if (find(state, command).isPresent()) {

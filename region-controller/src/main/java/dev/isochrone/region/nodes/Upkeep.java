@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  * drains, remove silent nodes whose server has a new disk, and spread the partitions evenly. If
  * more than a third of the nodes with partitions are silent, they do nothing.
  *
- * <p>They take one step at a time, and none for another log while one moves. Pure.
+ * <p>Replicas change nodes by the <b>move</b> of a Raft log, with all partitions that share it. The
+ * controllers take one step at a time, and none for another log while one moves. Pure.
  *
  * @param step the next change of the region directory; empty if none is due
  * @param notes for people: what is being done or would be done next, and why
@@ -35,7 +36,9 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
   /** Without a sign of life for this long, a node is silent. It gives one every 25 s. */
   public static final Duration SILENT_AFTER = Duration.ofMinutes(1);
 
+  /** Notes print shorter durations in seconds. */
   private static final Duration SECONDS_MAX = Duration.ofMinutes(2);
+  /** Notes print shorter durations in minutes, and longer ones in hours. */
   private static final Duration MINUTES_MAX = Duration.ofHours(2);
 
   /**
@@ -77,7 +80,7 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     private final Duration replaceAfter;
     private final Set<NodeId> silent;
 
-    /** Nodes that get nothing. */
+    /** The nodes that must get no replicas: the silent ones, and those that are being drained. */
     private final Set<NodeId> unavailable;
 
     private final List<String> notes = new ArrayList<>();
@@ -95,6 +98,7 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     }
 
     Upkeep plan() {
+      // A split or merge is recorded as a move too, but one that keeps the log on its nodes.
       region
           .moves()
           .forEach((log, move) ->
@@ -127,6 +131,7 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
           .filter(this::hasLaterDisk)
           .forEach(node -> begin(new RemoveNode(node)));
       boolean isCalm = lost.isEmpty() && step.isEmpty() && region.moves().isEmpty();
+      // Before it has watched for that long, a controller can't know which nodes are silent.
       if (isCalm && presence.watched().compareTo(SILENT_AFTER) >= 0) {
         LogSpreading.next(region, unavailable).ifPresent(this::begin);
       }

@@ -26,7 +26,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What a {@link DirectoryRestore} needs to know about the global directory. */
+/**
+ * The part of a {@link DirectoryRestore} that is specific to the global directory.
+ *
+ * <p>A restore rebuilds a directory whose controllers have lost their majority. It gathers the
+ * copies that nodes and controllers have, takes the newest, removes what the operator gives up, and
+ * makes the result the first entry of a new Raft group, the next <b>generation</b>. A <b>survey</b>
+ * is one round of questions to all controllers, and a <b>seat</b> is a controller's place in the
+ * Raft group, which is named after its disk.
+ */
 public record GlobalRestore(
     RegionControllerConfig config,
     ControlPlane controlPlane,
@@ -36,8 +44,9 @@ public record GlobalRestore(
     implements DirectoryRestore.Subject<GlobalDirectoryCommand, GlobalDirectoryState> {
 
   /**
-   * Orders copies by their next table id, and only then by version. A directory that went back in
-   * time can have the higher version, because publications of regions keep raising it.
+   * Orders copies by their next table id, and only then by version. A directory that has lost
+   * changes, after a start from older disks, can still have the higher version, because regions
+   * keep publishing their own changes to it. But it lacks the ids of the lost tables.
    */
   private static final Comparator<GlobalDirectoryState> NEWER =
       Comparator.comparingInt((GlobalDirectoryState state) -> state.numbers().table())
@@ -78,6 +87,11 @@ public record GlobalRestore(
             .reduce(known.state(), this::newer));
   }
 
+  /**
+   * Wraps a copy with what the restore must wait for: the length of a region lease plus a tenth,
+   * until the leases that the lost majority granted have run out, and the time after which an empty
+   * disk counts as lost.
+   */
   private Known<GlobalDirectoryState> learn(GlobalDirectoryState state) {
     roster.learn(state);
     Duration lease = state.leases().settings().length();
@@ -160,6 +174,9 @@ public record GlobalRestore(
    * The command that restores the copy. If no controller remembered a lost disk, the new disk has
    * got the lost one's name. The copy must then forget the lost disk, or it would refuse the new
    * one.
+   *
+   * <p>Such a disk is recognized in its controller's report: it was accepted, belongs to no cluster
+   * yet, and is another instance than the copy has under that name.
    */
   @Override
   public GlobalDirectoryCommand restore(GlobalDirectoryState copy, Survey survey) {

@@ -27,6 +27,8 @@ public final class TableCheck {
   private TableCheck() {}
 
   static Optional<Refusal> check(GlobalDirectoryState state, TableCommand command) {
+    // A creation that repeats an earlier one, or names an existing table, creates nothing, and so
+    // needs no check.
     if (command instanceof TableCommand.CreateTable create
         && !state.tables().containsKey(create.definition().name())
         && state.numbers().tableCreatedBy(create.requestId()).isEmpty()) {

@@ -25,8 +25,12 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's audit log, in {@code DATA-DIR/audit}. Its records form a chain: each has the hash of the
  * record before, so a change or a gap shows. Callers only queue events. One thread hashes, writes
- * and syncs them. While the disk fails, changes and audited requests are refused, and events that
- * were already accepted wait in memory. Thread-safe.
+ * and syncs them. Thread-safe.
+ *
+ * <p>There are three kinds of event. A <b>change</b> waits until its {@code started} record is on
+ * disk, and only then runs. A <b>request</b> is queued without waiting. A <b>refusal</b> is queued
+ * too, but may only be counted if there are too many. While the disk fails, changes and audited
+ * requests are refused, and events that were already accepted wait in memory.
  */
 public final class AuditLog implements AuditTrail, AutoCloseable {
   /** The name of the log's directory in a node's data directory. */
@@ -57,13 +61,19 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private final LongAdder countedRefusals = new LongAdder();
   private volatile boolean isKilled;
 
-  /** Present before the log takes a request or lets a change start. */
+  /**
+   * Hashes row keys with a secret, so that records don't show them. Present before the log takes a
+   * request or lets a change start.
+   */
   private volatile @Nullable KeyHasher hasher;
 
   // Only the writer uses these.
   private final Deque<AuditEntry> unwritten = new ArrayDeque<>();
+  /** How many of the {@code failures} a record has reported already. */
   private long recordedFailures;
+  /** The number of the file that was the newest when old files were last removed. */
   private long trimmedAtFile;
+  /** Whether the secret is loaded, and the end of the chain on disk is found. */
   private boolean isRecovered;
   private boolean isFailing;
 

@@ -20,9 +20,17 @@ import java.util.function.ToIntFunction;
 
 /**
  * Shortens a controller's answers to nodes that fetch the directory. It keeps what the controller
- * has sent recently, and a request names what its node has. The tables then travel as a delta, the
- * {@link DirectoryAnnex} only if it has changed, and the rest, the <b>core</b>, as {@link
- * Differences} of bytes. A node whose last answer is no longer known gets everything. Thread-safe.
+ * has sent recently, and a request names what its node has, by digests. An answer has three parts:
+ *
+ * <ul>
+ * <li>The tables travel as a delta: only those that have changed.
+ * <li>The <b>annex</b>, a {@link DirectoryAnnex}, has the other large parts, such as moved homes
+ * and the access policy. It travels only if it has changed.
+ * <li>The rest, the <b>core</b>, travels as {@link Differences} of bytes.
+ * </ul>
+ *
+ * <p>A node whose last answer is no longer known gets everything. The fields that are functions
+ * remember their last result, because many nodes fetch the same directory. Thread-safe.
  */
 public final class SentDirectories {
   /** The limit of each cache. It holds two of the largest directories. */
@@ -37,6 +45,7 @@ public final class SentDirectories {
   /** The digests of two answers. */
   private record Step(ByteString from, ByteString to) {}
 
+  /** The encoded answers and annexes that were sent recently, by their digests. */
   private final Cache<ByteString, ByteString> answers = cache(ByteString::size);
 
   private final Function<FetchAnswer, ReceivedDirectory> encoded =
@@ -69,6 +78,7 @@ public final class SentDirectories {
   /** The shortest form of a directory that the caller understands. */
   public FetchAnswer answer(FetchedDirectory copy, FetchRequest request) {
     if (!request.hasKnownTables()) {
+      // This caller takes no delta of tables, so it gets them within the answer.
       return shorten(withTables.apply(copy), request.getKnownDigest());
     }
     FetchAnswer.Builder answer =

@@ -13,8 +13,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Computes the layout of a region after a split or a merge. A split gives the upper half of a
- * partition's slots to a new child. A merge returns all slots of a child to an ancestor.
+ * Computes the layout of a region after a split or a merge. The layout lists the region's
+ * partitions with their slots, and a partition's id is its position in that list. A split gives the
+ * upper half of a partition's slots to a new <b>child</b>. A merge returns all slots of a child to
+ * an ancestor; the child stays in the list, without slots.
+ *
+ * <p>In both, a <b>giver</b> passes slots to a <b>taker</b>. The rows are copied first. Meanwhile
+ * the layout is unchanged, and the directory only notes the transfer in its {@code moves}, by log.
  * Controllers and nodes compute the same layouts. Pure.
  */
 public final class SlotChanges {
@@ -59,6 +64,12 @@ public final class SlotChanges {
     return slots.stream().mapToInt(SlotRange::size).sum();
   }
 
+  /**
+   * Splits the partition {@code id}.
+   *
+   * @param isFork whether the child begins in its parent's Raft log, with its parent's files.
+   * Otherwise it gets a log of its own
+   */
   private static Layout halve(Layout layout, int id, boolean isFork) {
     PartitionEntry parent = layout.partition(id);
     List<SlotRange> kept = new ArrayList<>();

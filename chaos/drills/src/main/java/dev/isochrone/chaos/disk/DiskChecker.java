@@ -42,6 +42,10 @@ import java.util.TreeMap;
 public final class DiskChecker {
 
   private final List<PartitionLog> logs;
+  /**
+   * For each region, its rows once for each set of replicas. Copy i combines the i-th replica of
+   * every partition.
+   */
   private final SortedMap<Region, List<RegionDump>> copies;
 
   private DiskChecker(List<PartitionLog> logs, SortedMap<Region, List<RegionDump>> copies) {

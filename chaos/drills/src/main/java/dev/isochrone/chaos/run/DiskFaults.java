@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 final class DiskFaults {
   private final LocalDeployment deployment;
   private final Consumer<CheckResult> checkResults;
+  /** The servers that run with a replaced disk now. */
   private final SortedSet<String> affected = new TreeSet<>();
 
   DiskFaults(LocalDeployment deployment, Consumer<CheckResult> checkResults) {
@@ -73,6 +74,7 @@ final class DiskFaults {
     deployment.start(servers);
   }
 
+  /** Checks that a server has joined no partition with the disk that lacked its logs. */
   private static CheckResult checkStayedOut(String server, ServerDisk disk) throws IOException {
     Optional<String> problem =
         disk.hasJoinedPartition()

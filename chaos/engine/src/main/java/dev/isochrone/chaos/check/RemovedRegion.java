@@ -34,11 +34,13 @@ public record RemovedRegion(String name, int origin, Optional<HybridTime> lostAf
   }
 
   /**
-   * Checks a set whose home was this region: only named additions are missing, another region takes
-   * over, and this one takes no addition after that.
+   * Checks a set to which clients have added elements, and whose home was this region: only named
+   * additions are missing, another region takes over, and this one takes no addition after that.
    *
    * <p>Figures: {@code named} by the preview, {@code lost}, and {@code no_home_ms} between the last
    * answer of this region and the first of its heir.
+   *
+   * @param finalElements the set as it was read at the end of the run
    */
   public Verdict check(String key, History history, Set<String> finalElements) {
     List<Operation> added =

@@ -75,6 +75,10 @@ public final class StrongReadChecker {
     return operation.action() instanceof Action.Read read && levels.contains(read.level());
   }
 
+  /**
+   * Reports a read that shows less than {@code floor}: the newest version that a client had learned
+   * before the read was invoked.
+   */
   private void checkNotStale(
       String key,
       KeyHistory keyHistory,

@@ -44,8 +44,13 @@ import java.util.function.LongSupplier;
  * Takes a continuous backup, round by round. After any exception, call {@link #reopen}, which
  * continues from the last manifest. Not thread-safe.
  *
- * <p>A table's rows are saved in <b>chains</b>: a scan as of one moment, called the base, followed
- * by the table's feed. Each round takes these steps:
+ * <p>A table's rows are saved in <b>chains</b>: a scan as of one moment, called the <b>base</b>,
+ * followed by the table's feed. A multi-master table without history has no feed. It is scanned
+ * again at intervals, and each such <b>scan of the present</b> stands for all moments until the
+ * next one ends. A <b>prune</b>, which another process can make, removes old moments, and raises
+ * the backup's <b>floor</b>, the earliest moment that it has.
+ *
+ * <p>Each round takes these steps:
  *
  * <ol>
  * <li>It finds the regions that are away. A chain that waits for such a home gets a <b>branch</b>,
@@ -206,6 +211,7 @@ public final class BackupWriter {
       readCatalog();
       for (ChainReader reader : readers) {
         if (hasLostItsName(reader.table()) || isFinishedBranch(reader)) {
+          // Forgets that the reader was refused, so its chain does not count as broken.
           round.excuse(reader);
         }
         rows += save(reader, round);
@@ -290,7 +296,8 @@ public final class BackupWriter {
       round.onProblem(reader, "the rows of a subject can't be sealed, because " + e.getMessage());
       return 0;
     }
-    // A scan of the present that has just ended stands for the moments from now on.
+    // A scan of the present that has just ended stands for the moments from now on. `scanned` marks
+    // that by setting `upTo` to MAX.
     if (chain.isScanOf(reader.table()) && !chain.upTo().equals(HlcTimestamp.MAX)) {
       chain = chain.scanned(catalog.at());
     }
@@ -308,6 +315,7 @@ public final class BackupWriter {
       chain = archive.add(chain, manifest.writer(), new SavedRows(chain.upTo(), rows));
     }
     manifest = manifest.with(reader.table().id(), chain);
+    // Notes the moments at which the feed may lack versions of a lost region.
     for (Departure departure : catalog.directory().departures()) {
       manifest = reader.findDoubt(departure).map(manifest::plus).orElse(manifest);
     }
@@ -334,7 +342,8 @@ public final class BackupWriter {
 
   /**
    * Stores the manifest under the next number. If that number is taken by a manifest with this
-   * writer's id, a prune has come between, so this takes over the prune and tries again.
+   * writer's id, a prune has come between, so this repeats the prune in its own manifest and tries
+   * again. Any other id means that another writer has taken the backup over.
    */
   private void commit() throws IOException, ReplacedException {
     manifest = manifest.after(manifest, manifest.writer());

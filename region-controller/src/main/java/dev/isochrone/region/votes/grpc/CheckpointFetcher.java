@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Fetches the checkpoint of a directory from another controller. Blocks.
+ * Fetches the checkpoint of a directory from another controller, for a member of the directory's
+ * Raft group that needs the whole state. Members are named after disks, such as {@code
+ * eu-west-a-disk2}, so a member's name is first mapped to its controller. Blocks.
  *
  * @param group the directory's Raft group
  * @param controllers the internal addresses of all members, by controller

@@ -25,11 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Guesses foreign keys that a schema lacks, from the columns by which statements search or join.
  * For example, a join on {@code orders.customer_id = customers.id} suggests a key from {@code
- * orders} to {@code customers}.
+ * orders} to {@code customers}. The advice on localities uses these guesses: with such a key, it
+ * can propose {@code home_of}, which gives each order the home of its customer.
  *
- * <p>In a statement's {@link Footprint}, columns that must be equal have the same <b>group</b>.
+ * <p>A statement's {@link Footprint} has a read for each mention of a table. In it, columns that
+ * must be equal have the same <b>group</b> number. The group {@code GIVEN} has the columns that are
+ * compared with a constant or parameter, which is no join.
  */
 final class MissingKeys {
+  /** A column's name such as {@code repo_id}. The first group is the start of a table's name. */
   private static final Pattern REFERENCE = Pattern.compile("(?i)(.{3,}?)_?id");
 
   private record Column(int table, int number) {}

@@ -17,7 +17,11 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of {@code information_schema} about schemas, relations and columns. */
+/**
+ * The rows of {@code information_schema} about schemas, relations and columns. Each method with the
+ * parameter {@code rows} fills the view of its name. {@code Visible} has the objects that the
+ * session may see.
+ */
 final class StandardRows {
   private static final int STRING_BYTES_MAX = 1 << 30;
   private static final int FRACTION_DIGITS = 6;
@@ -142,6 +146,7 @@ final class StandardRows {
     }
   }
 
+  /** The fields of composite types, whose {@code relkind} is {@code c}. */
   static void attributes(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
       for (SqlColumn column : entry.kind() == 'c' ? entry.columns() : List.<SqlColumn>of()) {

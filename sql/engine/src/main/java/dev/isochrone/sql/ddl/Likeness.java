@@ -22,7 +22,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Copies what a {@code LIKE} in {@code CREATE TABLE} includes. The placement is never copied. */
+/**
+ * Copies what a {@code LIKE} in {@code CREATE TABLE} includes from its source, a table or view. The
+ * placement is never copied. The caller first takes the columns and keys for the new table from
+ * {@code addFields} and {@code keys}. Once the table exists, it calls {@code describeColumns}, and
+ * then {@code addParts}.
+ *
+ * @param edit the change of the schema that creates the table
+ * @param columns those of the source
+ */
 record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColumn> columns) {
   static Likeness of(Edit edit, Definition.Like like) {
     Relation source = edit.resolver().relation(like.source());
@@ -42,6 +50,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
     return like.aspects().contains(aspect);
   }
 
+  /** The source, if it is a table and the {@code LIKE} includes this aspect; otherwise nothing. */
   private Stream<Table> tableFor(Aspect aspect) {
     return edit.schema().asTable(source).filter(any -> has(aspect)).stream();
   }
@@ -56,6 +65,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
     return tableFor(Aspect.INDEXES).flatMap(table -> table.allIndexes().stream());
   }
 
+  /** The primary key and the unique constraints, if the {@code LIKE} includes indexes. */
   Stream<Constraint.Key> keys() {
     return indexes()
         .filter(Index::isStandardKey)
@@ -74,6 +84,10 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
     return Lists.transform(part.columns(), number -> table.column(number).orElseThrow().name());
   }
 
+  /**
+   * Copies {@code NOT NULL} to the new columns, and their defaults, identities and comments as far
+   * as those are included.
+   */
   void describeColumns(Table target) {
     for (SqlColumn original : columns) {
       SqlColumn copy = describe(edit.current(target), original);
@@ -113,7 +127,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
         .withIdentity(original.identity());
   }
 
-  /** Adds the checks, and the indexes that are no constraints. */
+  /** Adds the checks, and the indexes other than those of {@code keys}. */
   void addParts(Table target) {
     tableFor(Aspect.CONSTRAINTS)
         .flatMap(table -> table.parts(Part.Check.class).stream())
@@ -146,6 +160,10 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
     copyComment(target, -index.definition().number(), -target.definition().freePartNumber());
   }
 
+  /**
+   * Copies a comment, if comments are included. A positive number names a column, and a negated one
+   * a check or an index.
+   */
   private void copyComment(Table target, int from, int to) {
     if (has(Aspect.COMMENTS) && source.comment(from).isPresent()) {
       SqlObject object = edit.current(target).object();

@@ -10,16 +10,17 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.List;
 
 /**
- * {@code REINDEX}: builds a twin of each index, and then gives the twin's entries to the index. The
- * index is in force throughout.
+ * Runs {@code REINDEX}. For each index it builds a <b>twin</b>: a second index with the same
+ * definition, and a new hidden table for its entries. It then gives that table to the index, and
+ * drops the old one and the twin. The index is in force throughout.
  */
 final class Reindexing {
   private Reindexing() {}
 
   static void run(Editor editor, Definition.Reindex statement) {
     for (Index index : find(editor.view(), statement)) {
-      // The stored key has no entries, and the indexes of a copied definition belong to its
-      // original.
+      // The key by which the rows are stored has no entries. A table that a restore has stored
+      // under another name is a copy, and the indexes in its definition belong to its original.
       if (!index.isKey() && !index.table().object().isCopy()) {
         rebuild(editor, index);
       }
@@ -48,6 +49,8 @@ final class Reindexing {
 
   private static void rebuild(Editor editor, Index index) {
     Table table = index.table();
+    // An index of a multi-master table has no hidden table. Each replica builds it from its own
+    // rows, and does so again when the index is stored anew.
     if (index.isPerCopy()) {
       editor.run(edit -> {
         checkUnchanged(edit.current(table), index.definition());
@@ -55,6 +58,7 @@ final class Reindexing {
       });
       return;
     }
+    // `run` also does the validation that the step has planned, which fills the twin.
     Part twin =
         editor
             .run(edit -> addTwin(edit, edit.current(table), index.definition()))

@@ -60,9 +60,11 @@ import org.jspecify.annotations.Nullable;
 public final class RowReplay {
 
   /**
-   * A lost version of a stored row or chunk. An empty document stands for no row.
+   * A lost version of a stored row, or of a <b>chunk</b>: a further row that holds a piece of a
+   * large value.
    *
-   * @param base what the row must be before the replay
+   * @param document empty if the lost transaction has deleted the row
+   * @param base what the row must be before the replay; empty for no row
    * @param isChanged whether the row is known to have changed; it then has no base
    */
   public record Write(
@@ -79,9 +81,9 @@ public final class RowReplay {
   private final boolean overwrites;
 
   /**
-   * A table with a row that differs from its base, but has its lost values already. That can come
-   * from an earlier replay, or from another {@code n = n + 1}. The replay then goes on, to learn
-   * whether all rows are like that, and refuses at the end.
+   * A table with a row that differs from its base, but has its lost values already; null if none
+   * was found. That can come from an earlier replay, or from another {@code n = n + 1}. The replay
+   * then goes on, to learn whether all rows are like that, and refuses at the end.
    */
   private @Nullable OfTable changed;
 
@@ -95,7 +97,10 @@ public final class RowReplay {
     this.overwrites = overwrites;
   }
 
-  /** The table in use that is, or has replaced, a stored table. */
+  /**
+   * The table in use that a lost write belongs to now: {@code stored} itself, or the table that has
+   * taken its place, for example in a rewrite. Empty if there is none.
+   */
   public static Optional<Table> successor(Schema schema, TableSpec stored) {
     return stored.dropped().isEmpty()
         ? schema.table(stored.name()).filter(live -> live.spec().id() == stored.id())
@@ -321,7 +326,12 @@ public final class RowReplay {
       return transaction.table(table.spec()).get(List.of(new Key(parts)), Guard.CLOSED).get(0);
     }
 
-    /** A row with the present columns, and its lost key. */
+    /**
+     * Converts a stored row of the former definition to the present columns. The last element of
+     * the result is the lost key.
+     *
+     * @param added gives the values of the columns that were added since
+     */
     private @Nullable Object[] convert(Key key, Document stored, RowUndrop.Added added) {
       @Nullable Object[] old = former.codec().decode(key, stored);
       @Nullable Object[] row = new Object[table.columns().size() + 1];

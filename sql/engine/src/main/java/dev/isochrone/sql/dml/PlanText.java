@@ -31,7 +31,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The lines of {@code EXPLAIN} for one plan: its nodes, and its {@link RegionNeeds}. */
+/**
+ * The lines of {@code EXPLAIN} for one plan: a tree of its nodes, followed by the regions and round
+ * trips that the statement needs ({@link RegionNeeds}).
+ *
+ * <p>Those can depend on the homes of rows, which are known only when the statement runs. So it
+ * predicts them twice: for rows that are all in this region, and for rows in any home.
+ */
 final class PlanText {
   private final Execution run;
   private final Store store;
@@ -41,6 +47,7 @@ final class PlanText {
   private final ExpectedHomes near;
   /** Predicts regions if those rows can be in any home. */
   private final ExpectedHomes anywhere;
+  /** The scans that read and lock their one row in a single request. They print as "Lock". */
   private final Set<TableScan> lockingGets = Sets.newIdentityHashSet();
   /** The subqueries and common tables that are printed already. */
   private final Set<Object> shown = new HashSet<>();
@@ -128,7 +135,11 @@ final class PlanText {
     }
   }
 
-  /** Adds a node with all that it runs. */
+  /**
+   * Adds a node with all that it runs. A {@code Remote} sends its input to the partitions; if it
+   * can't now, the input prints as work of the gateway. ", for many rows" marks one whose scan
+   * first tries an index, in case only few rows match.
+   */
   private void add(Node node, Place place) {
     switch (node) {
       case Remote remote when !remote.canTravel(run) -> add(remote.input(), place);
@@ -218,6 +229,9 @@ final class PlanText {
     lines.add("  ".repeat(place.depth()) + line);
   }
 
+  /**
+   * Names the regions if both predictions agree, and otherwise says that they depend on the rows.
+   */
   private String where(Function<ExpectedHomes, Set<Region>> regions) {
     Set<Region> expected = regions.apply(near);
     return expected.equals(regions.apply(anywhere)) ? names(expected) : "the homes of its rows";

@@ -30,12 +30,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right side of a join that finds the partners of each outer row by a primary key or an index.
+ * The right side of a join that finds the matching rows, or <b>partners</b>, of each row of the
+ * left side, the <b>outer row</b>, by a primary key or an index. The join opens this node once for
+ * each outer row.
  *
  * <p>A {@link ReadAhead} shows it batches of outer rows, so that it can fetch their partners in one
- * request. It also adds up the cost of its lookups. Once they have cost as much as reading the
- * whole table would, it switches to a hash table for the rest of the run.
+ * request. It also adds up the cost of its lookups, in estimated microseconds. Once they have cost
+ * as much as reading the whole table would, it switches to a hash table for the rest of the run.
  *
+ * @param scan reads the table by a path: an index with conditions on its columns
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
  * @param prefersHash whether the planner expects the lookups to cost more than the hash table. It
@@ -65,8 +68,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     /** The partners of the current batch of outer rows, by their keys. */
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
     double cost;
+    /** The estimated cost of filling the hash table; empty until it was needed. */
     OptionalDouble scanCost = OptionalDouble.empty();
     boolean hasFullBatch;
+    /** Whether {@code byHash} has taken over. */
     boolean isHashed;
   }
 
@@ -99,6 +104,8 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
   public Cursor open(Execution run) {
     Progress progress = run.once(this, Progress::new);
     if (!progress.isHashed) {
+      // Rescans applies the conditions. If the lookups keep reading the same rows only to reject
+      // them, it answers from smaller hash tables of its own, which are unrelated to `byHash`.
       Rescans rescans = run.once(progress, () -> new Rescans(scan, conditions, run));
       Optional<Cursor> hashed = rescans.findHashed();
       if (hashed.isPresent()) {
@@ -120,6 +127,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     return byHash.open(run);
   }
 
+  /** How many outer rows the first batch should have; 0 if prefetching is of no use. */
   @Override
   public int firstBatchRows(Execution run) {
     boolean isOneKey = path().equalities().stream().noneMatch(IndexPath.Equality::isAny);
@@ -127,6 +135,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     return isOneKey && !run.once(this, Progress::new).isHashed ? rows : 0;
   }
 
+  /**
+   * Fetches the partners of a batch of outer rows. Returns whether further batches are worth
+   * showing.
+   */
   @Override
   public boolean prefetch(Cursor outer, boolean isLast, Execution run) {
     Map<List<@Nullable Object>, List<Object>> prefixes = new LinkedHashMap<>();

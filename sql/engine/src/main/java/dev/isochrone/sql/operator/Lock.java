@@ -31,15 +31,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks the rows that a scan below it has found, and continues with their newest versions. It
- * serves {@code SELECT ... FOR UPDATE}, and the target of an {@code UPDATE} or {@code DELETE}.
+ * A plan node that locks the rows that a scan below it has found, and continues with their newest
+ * versions. It serves {@code SELECT ... FOR UPDATE}, and the <b>target</b> of an {@code UPDATE} or
+ * {@code DELETE}: the table that the statement changes.
  *
  * <p>As in PostgreSQL, a row that has changed since the scan must meet the conditions again. Rows
  * that another part of the same statement has written are skipped.
  *
+ * @param scan the scan, within {@code input}, whose rows are locked
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
- * @param needsSnapshot whether the statement reads other rows, which it must see as before its wait
+ * @param needsSnapshot whether the statement also reads other rows. After a wait for a lock, it
+ * must still see those as they were before the wait
  * @param isTarget whether the statement takes all rows, and then updates or deletes them
  */
 public record Lock(
@@ -55,9 +58,9 @@ public record Lock(
   private static final int BATCH_BYTES_MAX = 2 << 20;
 
   /**
-   * The scan, if it gets one row by its key, and so one request can read and lock that row. Such a
-   * request returns the newest version. So it is not used if the statement needs its snapshot, or
-   * other scans take their homes from this row.
+   * The scan, if it can be a <b>locking get</b>: it gets one row by its key, so one request can
+   * read and lock that row. Such a request returns the newest version. So it is not used if the
+   * statement needs its snapshot, or other scans take their homes from this row.
    */
   public Optional<TableScan> lockingGet() {
     return !needsSnapshot
@@ -194,6 +197,8 @@ public record Lock(
       List<ValueSlot> slots,
       Execution run) {
     if (needsSnapshot) {
+      // A snapshot may otherwise still move to a later time, and show what was committed during the
+      // wait for the locks.
       boolean _ = run.context().transaction().snapshot().pin(Set::of);
     }
     Iterator<Optional<@Nullable Object[]>> newest = lockAll(found, run).iterator();

@@ -24,11 +24,15 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * The last pass over a plan. On its way down, it finds the slots that later nodes read, and drops
- * all other values from what is hashed, sorted and sent to the gateway. On its way back, it adds a
- * {@link ReadAhead} for the joins and subqueries that gain by one.
+ * The last pass over a plan. The nodes of a plan pass the values of a row in <b>slots</b>. On its
+ * way down, this pass finds the slots that later nodes read, and drops all other values from what
+ * is hashed, sorted and sent to the gateway. On its way back, it adds a {@link ReadAhead} for the
+ * joins and subqueries that gain by one. That node lets them fetch the matches of many outer rows
+ * in one request.
  *
- * @param outerRowsMax tells up to how many outer rows a hash join filters its scan by their keys
+ * @param outerRowsMax for the hash table of a join, a {@link Probe}: up to how many outer rows
+ * their keys become a <b>key filter</b> on its scan, so that it holds only the rows that can match;
+ * 0 for never
  */
 record Pruning(ToIntFunction<Probe> outerRowsMax) {
   /**

@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 
 /**
  * Makes small tables appear in the order of their primary keys, as applications expect from
- * PostgreSQL even without {@code ORDER BY}. It adds a {@link KeyOrder} above the scan whose order
- * the caller would see in the result.
+ * PostgreSQL even without {@code ORDER BY}. Partitions return rows by the hash of the key. So this
+ * class rewrites a plan: it adds a {@link KeyOrder} above the scan whose order the caller would see
+ * in the result. That node sorts the rows if they turn out to be few, and otherwise passes them on.
  */
 record SmallScans(Context context) {
   /** The aggregates whose result depends on the order of their rows. */
@@ -37,6 +38,11 @@ record SmallScans(Context context) {
     return showsOrder(node) ? node.withFirstInput(of(node.inputs().get(0))) : node;
   }
 
+  /**
+   * Sorts the output of the part of a plan that runs at the partitions. It leaves that part alone
+   * if its output lacks the primary key, or if it ends in an aggregate, a sort, {@code DISTINCT} or
+   * a limit. But a limit on a small table is moved above the new sort.
+   */
   private Node of(Remote remote) {
     Table table = Remote.source(remote).table();
     List<ValueSlot> key =
@@ -51,6 +57,7 @@ record SmallScans(Context context) {
         : new KeyOrder(remote, key, remote.outputs());
   }
 
+  /** Whether the order of the node's first input shows in its output. */
   private static boolean showsOrder(Node node) {
     return node instanceof Project
         || node instanceof Filter

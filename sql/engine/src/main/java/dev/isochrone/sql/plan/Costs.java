@@ -2,12 +2,15 @@ package dev.isochrone.sql.plan;
 
 import java.util.Optional;
 
-/** What the steps of a plan cost, roughly in microseconds. */
+/**
+ * Estimates of what the steps of a query plan cost, roughly in microseconds. The planner adds them
+ * up to compare plans.
+ */
 public final class Costs {
-  /** Between regions. It outweighs all but large scans. */
+  /** A round trip between regions. It outweighs all but large scans. */
   public static final double ROUND_TRIP = 80_000;
 
-  /** Within a region. */
+  /** A request within a region. */
   public static final double REQUEST = 100;
 
   /** A row that a partition scans and filters in a batch. */
@@ -22,16 +25,19 @@ public final class Costs {
   /** A search in a hash table. */
   public static final double PROBE = 0.05;
 
-  /** A partner that a join has found. */
+  /** A pair of matching rows that a join has found. */
   public static final double PAIR = 0.3;
 
-  /** A key that the gateway looks up among many. */
+  /** A row that the gateway fetches by its key, as one of many in a request. */
   public static final double KEY = 15;
 
   /** A key that a partition looks up in its own rows. */
   public static final double COLOCATED_KEY = 4;
 
-  /** So many keys are always worth getting, however cheap a scan may be. */
+  /**
+   * A number of keys, not a cost. Fetching up to so many rows by their keys is always preferred to
+   * a scan, however cheap the scan may be.
+   */
   public static final int FEW_KEYS = 500;
 
   /** If this setting is off, an index is used even if a scan would be cheaper. */

@@ -48,6 +48,7 @@ final class Callers {
     this.context = context;
   }
 
+  /** Called when a client's statement starts. No variable of a function is left then. */
   void onStatement() {
     carried = ImmutableSet.of();
   }
@@ -96,6 +97,7 @@ final class Callers {
         .withHint("Functions and triggers nest at most " + DEPTH_MAX + " levels deep.");
   }
 
+  /** Refuses a write to this table if it is stored outside the domain of a carried table. */
   void checkTarget(Table table) {
     Residency.requireKept(carried, table);
   }

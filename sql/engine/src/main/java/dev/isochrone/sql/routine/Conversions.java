@@ -16,12 +16,19 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the values that functions assign and return. */
+/**
+ * Converts the values that users' functions assign to variables and return, to their declared
+ * types. A {@code Datum} is a value with its type.
+ */
 final class Conversions {
   private static final int BOUND_MAX = 1_000;
 
   private final Library library;
   private final Context context;
+  /**
+   * The compiled conversions, by the types of their inputs and results. They are valid for the
+   * schema {@code boundFor}.
+   */
   private final Map<List<Type>, RowExpression> bound = new HashMap<>();
   private @Nullable Schema boundFor;
 

@@ -19,7 +19,10 @@ import java.util.function.UnaryOperator;
  * that existed before have been checked and indexed.
  */
 public sealed interface Part {
-  /** From 1. The table's OID plus this number is the OID of the part. */
+  /**
+   * Identifies the part within its table; from 1. The table's OID plus this number is the OID of
+   * the part.
+   */
   int number();
 
   String name();
@@ -33,11 +36,15 @@ public sealed interface Part {
     return Deferral.NOT_DEFERRABLE;
   }
 
-  /** Its expressions. */
+  /** Its expressions, which are stored as SQL text. */
   default List<String> texts() {
     return List.of();
   }
 
+  /**
+   * A copy in which {@code change} has rewritten each of the {@code texts}, for example because an
+   * object that they name was renamed.
+   */
   default Part withTexts(UnaryOperator<String> change) {
     return this;
   }
@@ -47,9 +54,10 @@ public sealed interface Part {
   /**
    * A policy of row security.
    *
-   * @param command empty for all
-   * @param sources if it has subqueries, its table and what they read, as constants of {@code
-   *     regclass}. Its expressions are then stored as written, and follow no rename
+   * @param command the kind of statement to which it applies; empty for all kinds
+   * @param sources empty unless its expressions have subqueries. It then names the policy's own
+   * table and the relations that the subqueries read, as constants of {@code regclass}. A rename
+   * then changes only these constants, and the expressions stay as they were written
    */
   record Policy(
       int number,
@@ -131,11 +139,12 @@ public sealed interface Part {
    * An index, or the constraint that it enforces.
    *
    * @param orders for each key, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
-   *     FIRST
-   * @param entries the id of its hidden table; 0 if the index is the stored key of the table. A
-   *     {@link CopyIndex} has a random number here
-   * @param storedShape empty for the stored key, and for entries of the first format. Both ignore
-   *     the orders
+   * FIRST
+   * @param entries the id of the hidden table that stores its entries; 0 if the index is the key by
+   * which the table's rows are stored. An index of a multi-master table, a {@link CopyIndex}, has
+   * no hidden table, and a random number here
+   * @param storedShape how entries are made from rows. It is empty for the stored key, and for an
+   * index whose entries have the first, oldest format. Both ignore {@code orders}
    */
   record Indexed(
       int number,

@@ -6,13 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recognizes the objects that only their session knows. The ids of their tables have a range of
- * their own.
+ * Recognizes temporary objects, which only their session knows. Every object of SQL has a table id,
+ * and temporary ones take theirs from a range of their own.
  */
 public final class Temporary {
+  /** The number of ids in that range. */
   public static final int IDS = 1 << 16;
 
-  /** It is far above the ids of the cluster, and the range leads to the highest OIDs. */
+  /**
+   * The first id of the range. It is far above the ids that the cluster gives out. An OID is
+   * computed from the id modulo {@code OBJECTS}, and the range ends at a multiple of that, so
+   * temporary objects get the highest OIDs.
+   */
   public static final int FIRST_ID = 255 * SqlObject.OBJECTS - IDS;
 
   private Temporary() {}

@@ -11,9 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A search in an inverted index. A row must have at least one token of each clause, so {@code (a OR
- * b) AND c} has the clauses {@code [a, b]} and {@code [c]}. The search may admit rows that the
- * query rejects, so any clause can be left out.
+ * A search in an inverted index, which finds rows by the <b>tokens</b> of a value, such as the
+ * words of a text. A row must have at least one token of each clause, so {@code (a OR b) AND c} has
+ * the clauses {@code [a, b]} and {@code [c]}. The search only finds candidates, and may admit rows
+ * that the SQL condition then rejects. So any clause can be left out, and those beyond {@code
+ * CLAUSES_MAX} are.
  */
 public record TokenQuery(List<Set<Term>> clauses) {
   public static final TokenQuery ALL = new TokenQuery(List.of());
@@ -24,7 +26,11 @@ public record TokenQuery(List<Set<Term>> clauses) {
 
   /** A token, or all tokens that begin with it. */
   public record Term(Bytes token, boolean isPrefix) {
-    /** Half-open. A prefix is UTF-8, which has no byte 0xFF. */
+    /**
+     * The tokens that the term matches, as a half-open range. For a prefix, the end is the prefix
+     * followed by 0xFF, a byte that UTF-8 never has. For a single token, it is the token followed
+     * by 0, which is the next possible value.
+     */
     public Range<Bytes> range() {
       return Range.closedOpen(token, new ByteWriter().raw(token).u8(isPrefix ? 0xFF : 0).toBytes());
     }

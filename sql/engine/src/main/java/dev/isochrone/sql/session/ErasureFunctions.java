@@ -63,6 +63,8 @@ final class ErasureFunctions {
         throw SqlException.notSupported(
             "a subject for a part of a table that is not stored by its primary key");
       } else {
+        // With a locality, the stored key begins with the home, so the user's first key column is
+        // the second one. The subject then gets a range for the value under each home.
         int first = table.codec().keyColumns().get(table.locality().isPresent() ? 1 : 0);
         Key value = Key.of(parse(context, table, first, parts[1]));
         rows.putAll(
@@ -78,6 +80,10 @@ final class ErasureFunctions {
     return KeyValues.encode(type, type.withoutModifier().parse(text, context));
   }
 
+  /**
+   * Implements {@code erase} and {@code erase_preview}. The arguments after the table are values of
+   * the first columns of its primary key. The result has a row for each effect on a relation.
+   */
   private static Iterator<List<Object>> erase(FunctionCall call, boolean isPreview) {
     StoreErasures erasures = erasures(call);
     Context context = (Context) call.environment();
@@ -122,6 +128,7 @@ final class ErasureFunctions {
           "cannot execute functions for erasure in a read-only transaction");
     }
     Actor actor = context.authority().current();
+    // If the current role is the connection's authenticated user, the store checks its grants.
     if (!actor.isSuperuser() && !actor.isCaller() && !actor.may(Action.ADMIN)) {
       throw context.authority().refuse("functions for erasure need grants of the cluster");
     }

@@ -35,10 +35,14 @@ import java.util.regex.Pattern;
 /**
  * The settings of one session, as {@code SET}, {@code RESET} and {@code SHOW} see them. Settings
  * are transactional: a rollback undoes a {@code SET}, and a {@code SET LOCAL} ends with its
- * transaction in any case.
+ * transaction in any case. So do the <b>modes</b> of a transaction (isolation, read-only and
+ * deferrable), which begin with the values of their {@code default_} settings.
  *
  * <p>All values are in an immutable {@code Snapshot}, which each change replaces. So a savepoint
  * only has to keep a snapshot, and a rollback to {@code restore} it.
+ *
+ * <p>A <b>forwarded</b> statement is one that the gateway sends to the region that has all its
+ * rows. A node there runs it with a copy of these settings.
  */
 final class Settings {
   /** Applications may invent settings with a dot in their names. */
@@ -81,6 +85,7 @@ final class Settings {
    * The values to which {@code RESET} returns: those of the connection, its role and its database.
    */
   private final Map<String, String> initial = new HashMap<>();
+  /** The values that {@code report} has last sent to the client. */
   private final Map<String, String> reported = new HashMap<>();
   /** The names that can't change any more in this transaction; see {@code freeze}. */
   private final List<Set<String>> frozen = new ArrayList<>();
@@ -94,6 +99,7 @@ final class Settings {
   /** The results of {@link #find} since the last change. Each statement asks for several. */
   private final Map<String, Optional<String>> found = new HashMap<>();
 
+  /** See {@code checkRolesBy}. */
   private BiPredicate<String, String> roleCheck = (name, value) -> false;
   /** Reserves more bytes in the session's memory budget, or throws. */
   private LongConsumer keep = bytes -> {};
@@ -104,6 +110,10 @@ final class Settings {
   private Snapshot atBegin;
   /** Whether a value may have changed since the last {@code report} to the client. */
   private boolean hasChanged = true;
+  /**
+   * Whether {@code now} was replaced in this transaction, so that a commit must drop its local
+   * values.
+   */
   private boolean hasUncommitted;
   private boolean areWritesForbidden;
 
@@ -120,17 +130,22 @@ final class Settings {
     this.atBegin = now;
   }
 
+  /** Makes the memory of these settings count against the session's budget. */
   void countIn(Budget budget) {
     keep = budget::keep;
     budget.count(() -> bytes + customBytes);
   }
 
-  /** An estimate for the present {@link #snapshot}. */
+  /** An estimate of the memory that the present {@link #snapshot} takes. */
   long bytes() {
     return bytes;
   }
 
-  /** See {@link Authority#onSet}. */
+  /**
+   * Sets the check for a new value of {@code role} or of the session user. It gets the setting's
+   * name and value, throws if the session may not take that role, and returns whether the role is a
+   * superuser. {@link Authority#onSet} does that.
+   */
   void checkRolesBy(BiPredicate<String, String> check) {
     roleCheck = check;
   }

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the {@link Segment}s of many tables into few files, and deletes a file with its last
- * segment.
+ * Packs the {@link Segment}s of many tables into few temporary files. A segment is a piece of the
+ * sorted rows that a large transaction has written out of memory. A file is deleted when its last
+ * segment is freed.
  */
 final class SegmentFiles {
   private static final int FILE_BYTES_MAX = 32 << 20;
@@ -19,6 +20,7 @@ final class SegmentFiles {
   record Place(SpillFile file, long from) {}
 
   private final Supplier<SpillFile> files;
+  /** Each open file, once for each of its segments that is not freed. */
   private final Multiset<SpillFile> uses = HashMultiset.create();
   private @Nullable SpillFile newest;
 

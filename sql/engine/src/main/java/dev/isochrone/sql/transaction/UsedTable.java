@@ -42,14 +42,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table in an {@link SqlTransaction}, through which statements read, lock and write its rows. It
- * notes each use, and lifts the limits of the store's transaction before they are passed. It then
- * gives the request to the {@link #rows} of the table's present kind:
+ * A table in an {@link SqlTransaction}, through which statements read, lock and write its rows.
+ *
+ * <p>An SQL transaction has two places for its writes. The <b>store's transaction</b> locks and
+ * writes single rows, up to limits on rows and bytes. The <b>workspace</b> keeps what the store
+ * can't take: DDL, temporary tables, and the writes of a large transaction. There, a table's writes
+ * are in an <b>overlay</b>, which reads lay over the stored rows. To <b>lift the limits</b>, the
+ * transaction either switches to stored locks, or closes tables to other writers.
+ *
+ * <p>Each read has a {@code Guard}, which says how its rows are protected beyond the isolation
+ * level: for example not at all ({@code NONE}), by row locks ({@code LOCK}), or by a commit that
+ * fails if they have changed ({@code VALIDATE}).
+ *
+ * <p>This class notes each use, and lifts the limits before they are passed. It then gives the
+ * request to the {@link #rows} of the table's present kind:
  *
  * <ul>
  * <li>An ordinary table uses the store's transaction.
- * <li>A closed, new or temporary table keeps its writes in an {@code Overlay} of the workspace, and
- * needs no row locks.
+ * <li>A closed, new or temporary table keeps its writes in an overlay, and needs no row locks.
  * <li>A patched table, in a transaction with stored locks, also has an overlay, but stays open.
  * <li>A multi-master table keeps its writes in {@code UnsentRows}.
  * </ul>
@@ -123,6 +133,10 @@ public final class UsedTable implements TableRows {
     return !isClosed() && !workspace.definitions().isEdited(spec);
   }
 
+  /**
+   * Whether the transaction could still close the table. A bounded transaction, such as that of a
+   * sequence or a backfill, keeps the store's limits and closes nothing.
+   */
   boolean isClosable() {
     return !transaction.isBounded() && spec.attributes().isTransactional() && !isClosed();
   }
@@ -259,12 +273,18 @@ public final class UsedTable implements TableRows {
     write(List.of(Write.delete(key)));
   }
 
+  /**
+   * Whether the running statement has written this row, and hides that write from its own reads.
+   * {@code INSERT INTO t SELECT * FROM t} hides its writes, so that it does not read its own rows.
+   */
   @Override
   public boolean isHidden(Key key) {
     return transaction.statement().hidesWrites() && rows().isHidden(key);
   }
 
-  /** The table of SQL whose rows or entries it has. */
+  /**
+   * The table of SQL that this stored table belongs to: itself, or the table whose index it stores.
+   */
   Table owner() {
     return workspace
         .schema()
@@ -288,8 +308,9 @@ public final class UsedTable implements TableRows {
   }
 
   /**
-   * Returns a reader for the chunks of rows that are read with this guard. It keeps the table's
-   * present overlay, so it still finds the chunks if the table is rewritten meanwhile.
+   * Returns a reader for chunks, the further rows that hold the large values of a row, for rows
+   * that are read with this guard. The reader keeps the table's present overlay, so it still finds
+   * the chunks if the table is rewritten meanwhile.
    */
   Function<List<Key>, List<Optional<Document>>> chunkSource(Guard guard) {
     Overlay overlay = workspace.overlayOf(spec).orElse(null);
@@ -301,7 +322,10 @@ public final class UsedTable implements TableRows {
         (isClosed() ? new OverlaidRows(overlay) : new PatchedRows(overlay)).get(keys, guard, mark);
   }
 
-  /** See {@link UnsentRows#keepSibling}. */
+  /**
+   * Replaces the siblings of a multi-master row with the one at {@code position}. Returns false if
+   * the table is of another kind, or the siblings are no longer those that {@code context} names.
+   */
   public boolean keepSibling(Key key, Bytes context, int position) {
     UnsentRows unsent = unsent();
     return unsent != null && unsent.keepSibling(spec, key, context, position);
@@ -405,6 +429,10 @@ public final class UsedTable implements TableRows {
       return get(keys, guard, statement.markFor(guard));
     }
 
+    /**
+     * Reads rows, with the overlay's writes up to {@code mark}, a point in the order of the
+     * transaction's writes. Later writes are not seen.
+     */
     List<Optional<Document>> get(List<Key> keys, Guard guard, long mark) {
       Map<Key, Optional<Document>> known = statement.prefetched().getOrDefault(spec.id(), Map.of());
       return overlay.get(
@@ -423,6 +451,8 @@ public final class UsedTable implements TableRows {
 
     @Override
     public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+      // If the table was closed only after the statement's snapshot, another transaction may have
+      // given a row a new key in between.
       boolean mayHaveMoved = statement.predatesClosing();
       return get(keys, Guard.LOCK).stream()
           .map(row -> new LockedRow(row, /* isNew= */ false, /* isSkipped= */ false, mayHaveMoved))

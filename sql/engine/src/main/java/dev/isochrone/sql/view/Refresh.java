@@ -33,7 +33,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces all rows of a materialized view, in the transaction of a context. */
+/**
+ * Replaces all rows of a materialized view, in the transaction of a context.
+ *
+ * <p>A <b>continuous</b> view is one that nodes keep current afterwards, from the feed of its one
+ * source table. Each view has a hidden <b>state</b> table. It holds the view's <b>progress</b>, a
+ * row that says as of which moment the view is computed. For a continuous view with aggregates, it
+ * also holds the aggregates' states for each group.
+ */
 public final class Refresh {
   private static final int BATCH_ROWS_MAX = 2_000;
 
@@ -71,7 +78,11 @@ public final class Refresh {
     return refresh.count;
   }
 
-  /** A refresh needs ownership, or the grant to write the view. */
+  /**
+   * Throws unless the current role owns the view, or has the grant to write it. With only the
+   * grant, nothing more is needed, because the store checks grants. For an owner, the store is told
+   * to accept the writes.
+   */
   public static void authorize(Context context, Table view) {
     Actor actor = context.authority().current();
     if (actor.owns(Guarded.of(view.object())) || !actor.isGranted(view.object(), Action.WRITE)) {
@@ -110,6 +121,8 @@ public final class Refresh {
     transaction.truncate(Set.of(table));
     // The query needs a snapshot of its own, which suits the homes of its tables.
     transaction.statement().renew();
+    // The lineage changes with each failover, which may take back rows that the view has read. The
+    // progress records it, and a view with an older one needs another refresh.
     int lineage = context.store().lineage();
     int sourceId = 0;
     if (view.isContinuous()) {
@@ -150,6 +163,10 @@ public final class Refresh {
     Residency.requireKept(sources, table);
   }
 
+  /**
+   * Inserts the rows of a continuous view. A share is what the source's rows contribute to one
+   * group, and the hash of the group's keys is the key of its row.
+   */
   private void insert(Incremental query, List<Incremental.Share> groups) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     for (Incremental.Share group : groups) {

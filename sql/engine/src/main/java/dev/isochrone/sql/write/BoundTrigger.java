@@ -16,14 +16,23 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A trigger that is ready to fire in any session. */
+/**
+ * A trigger whose condition and function are resolved, so that it is ready to fire in any session.
+ * It is cached with its table.
+ *
+ * @param part the trigger as the table's definition stores it
+ * @param usesTables false if its function certainly reads and writes no table
+ */
 record BoundTrigger(
     Table table,
     Part.Trigger part,
     Optional<TriggerCondition> condition,
     Body body,
     boolean usesTables) {
-  /** Returns the row to write, or null. */
+  /**
+   * The trigger's function. It returns the row to write, or null, which in a {@code BEFORE} trigger
+   * for each row skips that row.
+   */
   interface Body {
     @Nullable Object @Nullable [] run(Context context, TriggerCall call);
   }
@@ -73,6 +82,13 @@ record BoundTrigger(
     return condition.isEmpty() || condition.get().holds(edit, context);
   }
 
+  /**
+   * Runs the trigger's function, and returns its result. It does not test the trigger's condition;
+   * {@code appliesTo} does.
+   *
+   * @param edit the row before and after the change
+   * @param transitions the transition tables of {@code REFERENCING}, by their names
+   */
   @CanIgnoreReturnValue
   @Nullable Object @Nullable [] fire(
       Context context,

@@ -47,9 +47,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SQL functions that list and settle the conflict records and siblings of a table: {@code
  * isochrone_conflicts}, {@code isochrone_settle}, {@code isochrone_siblings} and {@code
- * isochrone_keep_sibling}.
+ * isochrone_keep_sibling}. The two lists give each version an opaque id, which the other two
+ * functions take. An instance serves one call, for the table in its first argument.
  */
 public record ConflictFunctions(Context context, Table table) {
+  /** The result columns that describe one version of a row, in both lists. */
   private static final String VERSION =
       "id text, key jsonb, value jsonb, region text, written_at timestamptz";
   private static final BaseEncoding IDS = BaseEncoding.base64Url().omitPadding();
@@ -82,13 +84,16 @@ public record ConflictFunctions(Context context, Table table) {
     return context.store().conflicts(context::checkCancelled);
   }
 
+  /** The table's definition as the cluster has it, without this transaction's uncommitted DDL. */
   private TableSpec stored() {
     return context.workspace().definitions().stored(table.spec());
   }
 
   private Iterator<List<@Nullable Object>> conflicts() {
     String chosen = context.setting(Border.SETTING).orElse("");
-    // For a table with rows in several domains, the session must have chosen this node's domain.
+    // For a table with rows in several residency domains, a node has only the conflicts of its own
+    // domain. The session must have accepted that, by setting `isochrone.domain` to that domain or
+    // to `local`. Otherwise the domain stays empty.
     Optional<DomainName> domain =
         table
             .border()

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * PostgreSQL, the unique indexes in which a conflict counts.
  *
  * <p>A transaction that is writing the holder may need the holder's index entries. So this class
- * keeps no entry locked while it waits for a row, which would deadlock.
+ * keeps no entry locked while it waits for a row, which would deadlock. For that it uses the lock
+ * mode {@code NONE}, which waits for a row's writer but takes no lock, and it releases single
+ * locks. Some transactions can't do either ({@code canUnlock} is false). They keep each lock, so
+ * nothing can change behind them, and they never search twice.
  */
 record Duplicates(SqlTransaction transaction, Table table) {
   /** A key of the table, or a unique entry of an index. */
@@ -126,7 +129,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
 
   /**
    * Locks all values in the order in which an insert would. If a row has taken the value of an
-   * arbiter meanwhile, it releases the new locks, and returns false.
+   * arbiter meanwhile, it releases the new locks, and returns false. The name has nothing to do
+   * with the index entries that are called claims.
    */
   private boolean claim(List<Value> values, List<Index> arbiters) {
     List<Value> claimed = new ArrayList<>();

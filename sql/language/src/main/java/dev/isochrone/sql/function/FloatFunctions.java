@@ -92,6 +92,10 @@ final class FloatFunctions {
     return (float) Numerics.checkFloat((float) exact, Double.isInfinite(exact), exact == 0);
   }
 
+  /**
+   * Applies an operator, and throws on overflow or underflow, as PostgreSQL does. The two flags of
+   * {@code checkFloat} say whether an infinite result, and a result of zero, are correct.
+   */
   static double calculate(double a, char operator, double b) {
     boolean isInfinite = Double.isInfinite(a) || Double.isInfinite(b);
     if (operator == '/' && b == 0 && !Double.isNaN(a)) {

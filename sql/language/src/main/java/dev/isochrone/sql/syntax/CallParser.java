@@ -42,7 +42,9 @@ final class CallParser {
         throw in.notSupported(name + " with WITHIN GROUP");
       }
       in.require(orderBy.isEmpty() && !isDistinct && !isStar && in.is("(", "order"));
-      // The sort keys also become arguments, so they stand in the tree twice.
+      // The sort keys also become arguments, so they stand in the tree twice. `repeat` counts their
+      // tokens against a limit, because nested calls could otherwise double the tree again and
+      // again.
       int size = in.size();
       orderBy = in.inParentheses(QueryParser::orderBy);
       in.repeat(in.size() - size);

@@ -1,6 +1,9 @@
 package dev.isochrone.sql.syntax;
 
-/** A property of a function. Its value is the clause that sets it, such as {@code STABLE}. */
+/**
+ * A property of a function that {@code CREATE FUNCTION} can set. The value of a trait is the text
+ * of the clause that sets it, such as {@code STABLE}. Each constant names its default.
+ */
 public enum FunctionTrait {
   VOLATILITY("VOLATILE"),
   PARALLEL("PARALLEL UNSAFE"),
@@ -16,7 +19,7 @@ public enum FunctionTrait {
     this.initial = initial;
   }
 
-  /** The value without a clause. */
+  /** The value if the statement has no such clause. */
   public String initial() {
     return initial;
   }

@@ -29,6 +29,11 @@ final class TableParser {
 
   private TableParser() {}
 
+  /**
+   * Reads {@code CREATE TABLE} after those two words.
+   *
+   * @param implied the options that earlier words imply, such as {@code UNLOGGED}
+   */
   static Definition create(Tokens in, boolean isTemporary, List<Option> implied) {
     boolean ifNotExists = in.accept("if", "not", "exists");
     QualifiedName name = DefinitionParser.newName(in, isTemporary);
@@ -93,8 +98,13 @@ final class TableParser {
   }
 
   /**
-   * Removes what a dump declares only for PostgreSQL: the check that carries the placement comment,
-   * and the hidden column of homes. Here the table's locality adds that column.
+   * Removes what a dump of Isochrone declares only so that PostgreSQL can restore it too. A dump
+   * writes a table's placement options into an SQL comment after a constraint. A table without a
+   * primary key gets a dummy check, the <b>carrier</b>, for that comment to follow. A dump also
+   * declares the hidden column with each row's home, which the table's locality adds by itself
+   * here.
+   *
+   * @param placement the options from such comments
    */
   private static void removeCarriers(
       List<Definition.Column> columns, List<Constraint> constraints, List<Option> placement) {

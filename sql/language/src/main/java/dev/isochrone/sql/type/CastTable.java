@@ -18,7 +18,10 @@ import java.util.Optional;
 
 /** The casts between built-in types, as {@code pg_cast} lists them. */
 final class CastTable {
-  /** A cast, and the least explicit use that may apply it. */
+  /**
+   * A cast, and the least explicit use that may apply it. {@code Cast.RELABEL} leaves the Java
+   * object as it is; for example, all integers and OIDs are {@code Long}s.
+   */
   record Entry(Casts.Use use, Cast cast) {}
 
   private static final List<Type> INTEGERS = List.of(Types.INT2, Types.INT4, Types.INT8);
@@ -126,6 +129,7 @@ final class CastTable {
   }
 
   private void addStrings() {
+    // The hash key of a char(n) is its text without trailing spaces.
     Cast trim = (value, environment) -> Types.BPCHAR.hashKey(value);
     Cast toName = (value, environment) -> Types.NAME.parse((String) value, environment);
     List<Type> strings = List.of(Types.TEXT, Types.VARCHAR, Types.BPCHAR);

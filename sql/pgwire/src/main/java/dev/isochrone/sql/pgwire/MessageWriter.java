@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
 /**
- * Collects the messages to a client, and sends them in one call when the buffer is half full or is
- * flushed. Until something of an answer was sent, {@code rewind} can drop it, so that the request
- * can run again unnoticed. A message that was begun and not ended is dropped. Throws {@link
+ * Collects the messages of PostgreSQL's protocol to a client, and sends them in one call when the
+ * buffer is half full or is flushed. A message is written by {@code begin}, its fields, and {@code
+ * end}; one that was begun and not ended is dropped. Until something of an answer was sent, {@code
+ * rewind} can drop it, so that the request can run again unnoticed. Throws {@link
  * UncheckedIOException} if the connection ends.
  */
 final class MessageWriter {
@@ -73,6 +74,10 @@ final class MessageWriter {
     return bytes(value.replace('\0', '?').getBytes(encoding().charset())).int8(0);
   }
 
+  /**
+   * Completes the message: fills in its length, for which {@code begin} has left room after the
+   * type.
+   */
   void end() {
     buffer.putInt(end + 1, buffer.position() - end - 1);
     end = buffer.position();

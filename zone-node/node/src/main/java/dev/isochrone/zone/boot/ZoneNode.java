@@ -84,14 +84,19 @@ public final class ZoneNode implements AutoCloseable {
   /** The clocks of the node: wall-clock time, and monotonic time for timeouts. */
   public record Clocks(PhysicalClock physical, Ticker ticker) {}
 
+  /** What the replicas and features share, such as clocks, channels and keys. */
   private final NodeParts parts;
   private final ScheduledThreadPoolExecutor scheduler;
   private final LinkThreads linkThreads;
   private final ReplicaManager replicas;
+  /** Ends the process if a replica is stuck. */
   private final Watchdog watchdog;
   private final NodeFeatures features;
 
-  /** Empty without controllers, because then logs never move. */
+  /**
+   * Carries out this node's part in moves of logs, and in splits and merges. Empty without
+   * controllers, because then logs never move.
+   */
   private final Optional<LogMover> mover;
 
   /**
@@ -118,8 +123,10 @@ public final class ZoneNode implements AutoCloseable {
    * @param onFailure called on any thread after an unrecoverable error, for example when a replica
    * or the thread of a link has stopped
    * @throws IOException a port is in use, or the data directory can't be read or written
-   * @throws RestartLimitException the watchdog has ended this node too often, and just again
-   * @throws IllegalStateException the cluster has not accepted the data directory
+   * @throws RestartLimitException the watchdog has ended this node too often, most recently a short
+   * time ago
+   * @throws IllegalStateException the cluster has not accepted the data directory for this node. A
+   * directory of an older release, which noted no acceptance, is exempt
    */
   public static ZoneNode start(
       ZoneNodeConfig configured,
@@ -163,6 +170,7 @@ public final class ZoneNode implements AutoCloseable {
       cleanup.add(replicas::close);
       cleanup.add(parts.keys()); // Closed first: a replica may be waiting for a key.
       openReplicas(config, region, replicas, parts.keys());
+      // Notes durably that the node has Raft logs, so that a later start without them fails.
       data.noteLogs();
       watchdog =
           Watchdog.start(
@@ -269,6 +277,10 @@ public final class ZoneNode implements AutoCloseable {
   /**
    * Shuts the node down cleanly: rejects new calls, stops the links, leaves the Raft groups and
    * flushes. Blocks until done.
+   *
+   * <p>At last it lowers the <b>clock bound</b>. That is a stored time ahead of all timestamps that
+   * the node has issued, and a restart issues only later ones. Lowering it to the last timestamp
+   * spares the next start a wait.
    */
   @Override
   public void close() {

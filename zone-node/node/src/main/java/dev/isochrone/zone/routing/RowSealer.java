@@ -116,8 +116,9 @@ public record RowSealer(SubjectKeys keys) {
   }
 
   /**
-   * Opens the current row that the refusal of a failed condition contains. If that is not possible,
-   * the refusal loses the row.
+   * Opens the current row that the refusal of a failed condition contains. The replica that refuses
+   * has no keys, so it sends a sealed row wrapped in a placeholder document. If the row can't be
+   * opened, the refusal loses it.
    *
    * @param anyRow any key of the write; its rows share their partition key, and so their subject
    */

@@ -62,6 +62,7 @@ final class NodeLocks {
       List<PlacedKey> parents, TableSpec children, Predicate<Transaction.View> hasOrphans) {}
 
   private final Transaction transaction;
+  /** The transaction's protocol for row locks. */
   private final Locking locking;
   private final ConnectionTransactions connection;
   private final Waiter waiter;
@@ -76,9 +77,10 @@ final class NodeLocks {
   /** Null unless the running statement can be repeated, and has something to undo. */
   private @Nullable StatementUndo undo;
 
+  /** The size of {@code searches} when the running statement became undoable. */
   private int searchesBeforeAttempt;
 
-  /** Null while all locks are in memory. */
+  /** Where a large transaction stores its locks. Null while all locks are in memory. */
   private @Nullable LockStorage storage;
 
   NodeLocks(
@@ -109,6 +111,10 @@ final class NodeLocks {
     }
   }
 
+  /**
+   * Undoes the running statement, so that it can run again after a conflict. Returns false if the
+   * transaction can't commit any more.
+   */
   boolean undoAttempt() {
     if (undo == null) {
       return true;
@@ -129,7 +135,10 @@ final class NodeLocks {
     return TransactionLimits.ROWS_BEFORE_CLOSING_MAX / 4;
   }
 
-  /** See {@link StoreTransaction#storeLocksIn}. */
+  /**
+   * Switches to stored locks: writes the present locks to {@code target}, and later ones whenever
+   * enough have collected in memory.
+   */
   void storeIn(LockStorage target) {
     storage = target;
     store(target);
@@ -203,7 +212,13 @@ final class NodeLocks {
     return parts;
   }
 
-  /** Returns the view for {@link StoreTable#searchChildren}. */
+  /**
+   * Locks removed parents as KEY_WRITE, and returns the view of the data in which the caller
+   * searches for their children; see {@link StoreTable#searchChildren}.
+   *
+   * @param table the table of the children
+   * @param hasOrphans repeats the search in a later view, if the commit needs that
+   */
   Transaction.View searchChildren(
       List<PlacedKey> parents, TableSpec table, Predicate<Transaction.View> hasOrphans) {
     var _ =
@@ -286,6 +301,8 @@ final class NodeLocks {
         return outcome;
       }
       waiter.checkCancelled().run();
+      // CHANGED says that a row which the commit depends on, such as a parent, was updated. The
+      // other repairable refusal, CHECKED, says that a removed parent may have a new child.
       if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
         shareParents(/* waits= */ attempt >= IMPATIENT_REPAIRS);
       } else if (findsOrphans()) {

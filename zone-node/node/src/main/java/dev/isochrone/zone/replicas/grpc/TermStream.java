@@ -18,8 +18,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries one member's term over a stream, which is reopened after a failure. Unanswered queries
- * are not repeated: a missing answer counts as no vote.
+ * Asks another member of a Raft group for its current term. A leader does so before it serves a
+ * strong read, to confirm that a majority has not moved on to a later term. The queries share one
+ * stream, which is reopened after a failure. Unanswered queries are not repeated: a missing answer
+ * counts as no vote for the leader.
  *
  * <p>{@link #ask} is thread-safe; everything else runs on the channels' event loop.
  */
@@ -32,6 +34,7 @@ final class TermStream {
 
   private final Channels channels;
   private final Endpoint server;
+  /** Names the group and the member that must answer. Only a stream's first query carries it. */
   private final CurrentTermRequest.Subject subject;
   private final ScheduledExecutorService loop;
 
@@ -47,6 +50,7 @@ final class TermStream {
     this.loop = channels.eventLoop();
   }
 
+  /** Sends a query. {@code answer} gets the member's term on the event loop, or is never called. */
   void ask(LongConsumer answer) {
     try {
       loop.execute(() -> send(answer));
@@ -81,6 +85,7 @@ final class TermStream {
     private final Queue<PendingQuery> unanswered = new ArrayDeque<>();
 
     private long lastNumber;
+    /** Whether the first answer has named the expected node and group. */
     private boolean isVerified;
 
     /** A term query without an answer yet. */

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a scan over gRPC, as far as this node can read it itself. {@code serve} is the entry of
- * all scans: it hands a scan that must be merged to a {@link MergeCall}, and a {@link
- * ScanForwarder} continues what this node can't read.
+ * all scans. A scan in the order of the primary key must merge the rows of all partitions, and is
+ * handed to a {@link MergeCall}. A {@link ScanForwarder} continues at other nodes what this node
+ * can't read.
  *
  * <p>When the stream is ready, the next page is read on a thread of {@link ScanManager}; at most
  * one page is read at a time. The scan is closed once the stream ends, by its last page, a refusal,
@@ -58,7 +59,8 @@ public final class ScanCall {
    * Serves a scan. Returns immediately; pages are read on other threads.
    *
    * @param forwarder gets what this node can't read, if the request allows that
-   * @param views empty if the caller is a server, which gets stored documents
+   * @param views translate stored documents into the table's present columns for a client; empty if
+   * the caller is a server, which gets stored documents
    * @param complete adds the order and the filter, which the message lacks
    */
   public static void serve(
@@ -252,6 +254,7 @@ public final class ScanCall {
     }
   }
 
+  /** Ends the stream after an unexpected exception. Unlike a refusal, that is never forwarded. */
   private void fail(Throwable failure) {
     synchronized (this) {
       isEnded = true;

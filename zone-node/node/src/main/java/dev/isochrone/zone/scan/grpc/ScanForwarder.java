@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Holds the scans that a node relays from other nodes. Their number and age have the same limits as
- * those of its own scans, because each holds pages in memory. Thread-safe; never blocks.
+ * Holds the scans that a node <b>relays</b>: it can't serve them itself, so it asks other nodes,
+ * and passes their pages on to its caller. Their number and age have the same limits as those of
+ * its own scans, because each holds pages in memory. Thread-safe; never blocks.
  */
 public final class ScanForwarder implements AutoCloseable {
   private final ForwardingGateway self;

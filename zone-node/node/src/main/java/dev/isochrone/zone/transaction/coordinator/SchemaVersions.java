@@ -23,8 +23,9 @@ final class SchemaVersions {
       Refusals.conflict("the definition of a table has changed during the transaction");
 
   /**
-   * The earliest definitions of a table by which the transaction has written and read. The two
-   * tests get that definition and the present one, and say whether the change is harmless.
+   * The earliest definitions of a table by which the transaction has written and read; null if it
+   * has not. The two tests get that definition and the present one, and say whether the change is
+   * harmless.
    */
   private static final class Use {
     @Nullable TableSpec written;
@@ -81,7 +82,10 @@ final class SchemaVersions {
     return byTable.size();
   }
 
-  /** Keeps the first {@code count} tables that were added, and forgets the others. */
+  /**
+   * Keeps the first {@code count} tables that were added, and forgets the others, after a rollback
+   * of the writes that added them.
+   */
   void keepFirst(int count) {
     byTable.keySet().stream().skip(count).toList().forEach(byTable::remove);
   }

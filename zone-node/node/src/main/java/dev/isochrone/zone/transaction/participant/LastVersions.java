@@ -29,13 +29,15 @@ import java.util.concurrent.CompletableFuture;
  * homes. An erasure asks for them if the history of the rows' leader no longer has them.
  * Thread-safe; never blocks.
  *
+ * @param deleted supplies the node's replicas, threads and keys
  * @param upTo the rows were deleted by this time
+ * @param fields the fields of the rows that the caller wants
  */
 public record LastVersions(
     DeletedRows deleted, int tableId, HlcTimestamp upTo, Set<String> fields) {
   /**
-   * Answers for a prefix of the keys, at least one. A row is listed without a version if this node
-   * lacks its last one.
+   * Answers for as many of the first keys as fit into a page, and for at least one. A row is listed
+   * without a version if this node lacks its last one.
    */
   public CompletableFuture<Outcome<DeletedRows.Page>> find(List<Key> keys) {
     return deleted.eraser().threads().run(() -> read(keys));

@@ -8,6 +8,10 @@ import java.util.OptionalInt;
  * A transaction as operators see it: on its coordinator, or in a partition that this node leads. It
  * has no keys or values.
  *
+ * <p>A transaction with several partitions commits in two phases. Each partition first prepares it.
+ * One of them, the <b>primary</b>, stores the <b>verdict</b>, commit or abort, which the others
+ * follow.
+ *
  * @param age on the coordinator since it began; in a partition since its prepare or commit
  * @param partition empty on the coordinator
  * @param reason what it waits for; may be empty

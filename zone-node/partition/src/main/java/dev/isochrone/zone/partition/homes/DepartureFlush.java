@@ -17,9 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Flushes one partition for the departure of regions from the cluster: it logs the departures, and
- * then waits until the other regions have everything that the partition has to send. Rows get their
- * new homes only after all partitions are flushed. It can be repeated at any time.
+ * Flushes one partition for the <b>departure</b> of regions, which leave the cluster by a planned
+ * removal or because they were declared lost. It writes the departures to the partition's log, and
+ * then waits until the other regions have everything that the partition has to send. The rows of a
+ * departing region get their new homes only after all partitions are flushed. A flush can be
+ * repeated at any time.
  *
  * @param departures all pending departures; at least one
  * @param regions all regions that store data and are not lost
@@ -78,7 +80,17 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
                 .map(peer -> notYet(peer.region() + " has not received all its changes")));
   }
 
-  /** Refuses while the outbox still lacks rows or changes that a peer needs. */
+  /**
+   * Refuses while an empty outbox would not prove that the peers have everything. That is so if:
+   *
+   * <ul>
+   * <li>the partition has lost changes that it had already sent, and that loss has not ended;
+   * <li>it has given all its slots away in a merge;
+   * <li>a departure is <b>sealed</b>, so that nothing more is taken from that region, and the
+   * partition is still relaying the region's last versions into its own outbox;
+   * <li>a peer still needs a copy of the rows.
+   * </ul>
+   */
   private Optional<Refusal> checkAllInOutbox(PartitionMetadata metadata, List<Peer> peers) {
     if (metadata.lineage().loss().isPresent()) {
       return metadata.lineage().loss().map(LossRefusal::of);

@@ -19,21 +19,27 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The commands that a partition's log must contain before its first write: identity, peers and
- * routing rules. The preamble is built from the directory, and the leader keeps comparing it with
- * the log. It proposes the missing commands, adds regions that joined or departed later, renews the
- * rules of relocated tables, ends those of dropped ones, and freezes new home versions. Duplicates
- * are ignored when they are applied.
+ * The commands that a partition's log must contain before its first write: its identity (id and
+ * slots), its peers, and a <b>rule</b> for each table. Applying an entry can't read the directory,
+ * so a rule brings into the log how a table's rows are routed and its writes are merged.
+ *
+ * <p>The preamble is built from the directory, and the leader keeps comparing it with the log. It
+ * proposes the missing commands, adds regions that joined or departed later, renews the rules of
+ * relocated tables, ends those of dropped ones, and freezes new home versions. Duplicates are
+ * ignored when they are applied.
  *
  * @param rules immutable; not copied, so that the partitions share them
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
+ * @param departures the regions that are leaving the cluster, or have left it
  * @param homeVersions the log must freeze the current one
  * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
+ * @param split the steps of splits and merges that the directory expects of the partition
  * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
  * @param checksStart whether peers must confirm after a start that the log's disks are not older
  * ones; false while servers of 0.2.0 may read the log
  * @param witnesses the peers for which such a start waits: those that {@linkplain
- * HomeVersions#counts count}. Unrelated to witness regions, which store no rows
+ * HomeVersions#counts count}, which leaves out most failed-over regions. Unrelated to witness
+ * regions, which store no rows
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -91,6 +97,7 @@ public record LogPreamble(
    */
   public List<Command> missingCommands(PartitionMetadata metadata, MissingRules missingRules) {
     List<Command> commands = new ArrayList<>();
+    // The child of a split gets its identity from its parent, and needs nothing until it has that.
     if (split.isAdopting(metadata)) {
       return commands;
     } else if (metadata.identity().isEmpty()) {
@@ -98,6 +105,8 @@ public record LogPreamble(
     }
     commands.addAll(missingRules.find(this, metadata.parts().rules()));
     if (metadata.identity().isPresent()) {
+      // PeerBehind also adds a region that has joined later as a peer. A sealed region has been
+      // lost or removed, and must not become one.
       peers.stream()
           .filter(peer -> !metadata.parts().peers().containsKey(peer))
           .filter(peer -> !metadata.parts().departures().isSealed(peer))

@@ -22,14 +22,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Commits a transaction in several partitions of one log, which all get this command in the same
- * entry and with the same time. It needs the format feature {@code JOINT_WRITES}.
+ * A command of a Raft log that several partitions share. It commits a transaction in some of those
+ * partitions without two phases, because all get it in the same entry and with the same time. It
+ * needs the format feature {@code JOINT_WRITES}.
  *
  * <p>Apply checks no conditions. Partitions flush separately, so when the log is replayed, no
  * partition can tell what the others have found. Instead, the leader checks the conditions before
  * it logs the command: see {@code JointWrites}.
  *
- * @param session the first partition notes the commit under this sequence; see {@link #probe}
+ * @param session the number of this write in its session, by which a partition recognizes a
+ * repeated write. The partition with the lowest id notes the commit under it; see {@link #probe}
  * @param shares the encoded mutations by partition id. Each partition decodes only its own
  */
 public record JointWrite(

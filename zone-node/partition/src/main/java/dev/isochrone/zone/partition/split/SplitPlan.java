@@ -20,7 +20,13 @@ import java.util.stream.Stream;
  * What the directory says about the splits and merges of a partition. The directory assigns the
  * slots first; the leaders compare this plan with their logs, and propose the missing steps.
  *
+ * <p>In a split, a <b>parent</b> gives slots to a new <b>child</b>, which gets the next free
+ * partition id. In a merge, a child gives all its slots back to an ancestor. The partition that
+ * gets the slots is the <b>taker</b>. A partition's <b>identity</b> is what its log records about
+ * it: its id, its slots, and the version of the layout that they come from.
+ *
  * @param isChild whether the partition gets its identity from a parent, instead of the command INIT
+ * that begins the log of any other partition
  * @param give the step by which the partition gives slots away: for its own merge, or for the
  * region's last split if it is the parent. Earlier splits have ended
  * @param ended the splits and merges that its log must contain
@@ -32,7 +38,8 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
   /**
    * The splits and merges of a partition that have ended. A log without them is on older disks.
    *
-   * @param partitions the number of the region's partition ids after its last split; 0 without one
+   * @param partitions how many partition ids the region had after the last ended split in which
+   * this partition was the parent or the child; 0 without such a split
    * @param merged the partitions that have merged into it
    */
   public record Ended(int partitions, List<Integer> merged) {

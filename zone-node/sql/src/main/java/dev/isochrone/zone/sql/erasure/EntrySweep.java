@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the deleted index entries of a batch of rows, because their past still shows the rows'
- * values. Used once.
+ * A step of an erasure: after a batch of rows is deleted, it erases their deleted index entries,
+ * because the history of those entries still shows the rows' values. Used once.
  *
  * <p>It computes the keys of the entries from all versions of the rows. If that might miss an
  * entry, it scans the whole index instead. One such case is a repair that has removed a wrong
@@ -62,7 +62,9 @@ final class EntrySweep {
   /**
    * Prepares the sweep.
    *
-   * @param batch the last versions of the rows, by their {@code NamedRows.identity}
+   * @param trust tells for which indexes the versions of the rows name all past entries
+   * @param batch the last versions of the rows, by their keys without the home, which stay the same
+   * when a row moves ({@code NamedRows.identity})
    */
   EntrySweep(
       Cascade cascade, IndexTrust trust, Table table, ListMultimap<Key, @Nullable Object[]> batch) {
@@ -71,7 +73,8 @@ final class EntrySweep {
     this.table = table;
     this.batch = batch;
     this.indexes = table.allIndexes().stream().filter(Index::hasEntries).toList();
-    // A column without a field is the whole document, which leaders don't return.
+    // A field is the name under which a column is stored in the row's document. A column with the
+    // field "" is the whole document, which leaders don't return when they list past versions.
     this.computable =
         indexes.stream()
             .filter(index -> !fieldsOf(index).contains("") && trust.followsFromVersions(index))
@@ -93,8 +96,9 @@ final class EntrySweep {
   }
 
   /**
-   * Deletes the claims that the deletion of these rows has left behind. A claim is deleted only if
-   * it still names its row, and that row is absent.
+   * Deletes the claims that the deletion of these rows has left behind. A deletion may skip the
+   * claims of integers and UUIDs, but an erasure must not. A claim is deleted only if it still
+   * names its row, and that row is absent.
    */
   private void deleteClaims(Index claims, List<@Nullable Object[]> rows) {
     TableSpec spec = claims.entries().spec();
@@ -115,6 +119,11 @@ final class EntrySweep {
     });
   }
 
+  /**
+   * Computes and erases the entries of the {@code computable} indexes. It removes an index from
+   * that set once an entry may have been missed, and all of them if a leader lacks a version of a
+   * row.
+   */
   private void computeAndErase() {
     List<Key> keys = NamedRows.storedKeys(table, batch.keySet());
     for (Index index : computable) {
@@ -140,7 +149,11 @@ final class EntrySweep {
     eraseComputed();
   }
 
-  /** Returns false if the version has a large value for the index, or fails its expression. */
+  /**
+   * Adds the entries that one version of a row has in an index to {@code computed}. Returns false
+   * if they can't be computed: an indexed value is so large that it is stored outside the row, or
+   * an expression of the index fails.
+   */
   private boolean addEntries(Index index, Key key, Document version) {
     if (Chunks.references(version).stream()
         .anyMatch(large -> fieldsOf(index).contains(large.field()))) {

@@ -15,7 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Converts {@link DomainWork} to and from protobuf. */
+/**
+ * Converts {@link DomainWork} to and from protobuf. That is the work which a transaction with DDL
+ * sends to a node in another residency domain, because the gateway may not read the rows there. Its
+ * steps are tasks on the rows of a table, such as validating an index, and edits of the schema. In
+ * the message, an edit is a step without a kind.
+ */
 final class DomainWorkWire {
   private DomainWorkWire() {}
 
@@ -42,7 +47,10 @@ final class DomainWorkWire {
     return request;
   }
 
-  /** The receiver delegates to no further domains. */
+  /**
+   * Decodes the work with an empty set of domains, so the receiver does not pass it on to further
+   * domains.
+   */
   static DomainWork fromProto(RunDomainWorkRequest request) {
     return new DomainWork(
         Set.of(),

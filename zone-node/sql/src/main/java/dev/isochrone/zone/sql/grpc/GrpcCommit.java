@@ -43,6 +43,10 @@ import java.util.stream.Stream;
  * Takes a staged commit through its steps at the controllers. A timer renews the commit meanwhile,
  * because the controllers roll back a silent one.
  *
+ * <p>The caller first closes tables and creates hidden ones, each with the step "stage", and fills
+ * the hidden tables. A hidden table becomes a new table, replaces a closed table, or is a patch of
+ * one. Then {@code commit} takes the other steps.
+ *
  * <pre>
  *   step      effect                                                          then the phase is
  *   stage     closes or reopens tables, or creates hidden ones; repeatable
@@ -71,17 +75,27 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   private final Set<GrpcCommit> renewed;
   private final String id;
   private final Waiter waiter;
+  /** The tables that the commit has closed or patches, by id, with their names for reports. */
   private final Map<Integer, TableName> closed = new ConcurrentHashMap<>();
+  /** What the hidden tables that were created so far are for. */
   private final Set<LoadState.Role> roles = EnumSet.noneOf(LoadState.Role.class);
   /** The regions that have shown by a fence that they can take part. */
   private final Set<Region> probed = new HashSet<>();
   /** The controllers' last answer. */
   private volatile StepCommitAnswer last = StepCommitAnswer.getDefaultInstance();
+  /** Why the commit can't go on; the next {@code checkOpen} throws it. The timer may set it too. */
   private volatile Optional<Refusal> failure = Optional.empty();
+  /** The number of "stage" steps that were sent. Each carries its number. */
   private int steps;
+  /** Whether a patched table stays open to other writers, because stored locks protect its rows. */
   private boolean hasOpenPatches;
 
-  /** The commit is in {@code renewed} from its first call until its end. */
+  /**
+   * Creates a commit, and sends nothing yet.
+   *
+   * @param renewed the commits that the timer renews. This one is in the set from its first call
+   * until its end
+   */
   GrpcCommit(DefinitionCalls calls, Set<GrpcCommit> renewed, String id, Waiter waiter) {
     this.calls = calls;
     this.renewed = renewed;
@@ -221,6 +235,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
         send(hasPatches ? request().setDecide(wanted) : request().setPublish(wanted));
     if (calls.onBasis(change.basis(), waiter.uncancellable(), decided)
         instanceof Outcome.Refused<?> refused) {
+      // Tables have changed since the state that the change is based on. The caller may try again.
       if (refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
         return false;
       }
@@ -237,6 +252,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
    * whose answer tells the outcome.
    */
   private void requireDecidedDespite(Refusal refusal) {
+    // Another commit is in the way. This one stays open, and the caller may repeat the step.
     if (refusal.code() == RefusalCode.LOCKED) {
       throw SqlErrors.of(refusal);
     }
@@ -251,6 +267,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     }
   }
 
+  /**
+   * Finishes a commit that another node has decided and then left silent. Does nothing if the
+   * controllers refuse, for example because they still hear from that node.
+   */
   void takeOver(Runnable applyPatches) {
     if (send(request().setTakeOver(true)) instanceof Outcome.Done) {
       renewed.add(this);
@@ -360,7 +380,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     return closed.values().stream().distinct();
   }
 
-  /** Returns when the commit's fence has ended, or the commit itself. */
+  /**
+   * Returns when the commit's fence has ended, or the commit itself. In the second case the answer
+   * has no time of a fence, and {@code failure} is set.
+   */
   private void awaitFence(StepCommitRequest.Builder request, TimeLimit limit, Waiter patient) {
     if (!last.getWaitsFor().isEmpty()) {
       last =
@@ -385,6 +408,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
         : Outcome.refused(Refusal.of(RefusalCode.REGION_BUSY, obstacle));
   }
 
+  /** Waits until this node's copy of the directory has the result of the last step. */
   private void awaitHere() {
     long version = last.getVersions().getGlobalVersion();
     SqlErrors.throwIfRefused(

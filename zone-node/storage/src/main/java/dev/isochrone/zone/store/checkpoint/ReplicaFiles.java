@@ -4,7 +4,9 @@ import dev.isochrone.zone.store.kv.EngineOpener;
 import java.nio.file.Path;
 
 /**
- * Paths of one partition replica's files.
+ * Paths of one partition replica's files. The <b>engine</b> is the key-value library that stores
+ * the rows. If a start can't trust the engine's files, it rebuilds them from a <b>checkpoint</b>, a
+ * saved copy of the store.
  *
  * @param root the replica's directory
  * @param disk the file operations used in it
@@ -33,6 +35,10 @@ public record ReplicaFiles(Path root, FileOperations disk, EngineOpener engines)
     return root.resolve(REBUILD_REQUEST);
   }
 
+  /**
+   * Records whether the store was closed cleanly, and under which boot of the kernel. Without a
+   * valid marker, the next start does not trust the engine's files.
+   */
   Path shutdownMarker() {
     return root.resolve("mark");
   }

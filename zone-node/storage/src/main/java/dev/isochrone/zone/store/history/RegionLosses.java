@@ -52,7 +52,13 @@ final class RegionLosses {
     this.floors = floors;
   }
 
-  /** See {@link HistoryLog#onLateVersion}. */
+  /**
+   * Handles a lost version that this replica may have. It raises the floor, unless a cut takes the
+   * version back and all nodes run a release that hides such versions. While that cut is open, it
+   * keeps the version as undecided. {@link HistoryLog#onLateVersion} calls it.
+   *
+   * @param at the floor that would hide the version
+   */
   void onLateVersion(ConflictRecord late, HlcTimestamp at) {
     int tableId = late.key().tableId();
     Optional<Cut> cut = findCut(late).filter(any -> windows.hidesLateVersions());

@@ -13,17 +13,20 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The cursors of a partition, and what follows from them for whole regions. Immutable, so that
- * partitions with equal cursors can share one map and its totals.
+ * The cursors of a receiving partition: for each partition of another region, how far its changes
+ * are applied here. The map also computes what follows from them for whole regions. Immutable, so
+ * that partitions with equal cursors can share one map and its totals.
  */
 @SuppressWarnings("JdkObsolete") // The metadata has components of the type SortedMap.
 public final class CursorMap extends ForwardingSortedMap<OriginPartition, Cursor> {
   /**
-   * What a partition has of all partitions of another region.
+   * What a partition has received from another region as a whole: the minimum over that region's
+   * partitions.
    *
    * @param least the cursor with the lowest frontier
-   * @param resolved the lowest resolved time
-   * @param receivedFreeze the lowest one of the partitions that have not merged
+   * @param resolved the lowest resolved timestamp, and at most the lowest frontier
+   * @param receivedFreeze the greatest home version whose freeze has arrived, with all changes
+   * before it, from every partition that has not merged
    */
   public record Total(Cursor least, HlcTimestamp resolved, int receivedFreeze) {
     /** Until each partition of the region has sent a batch. */

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the next merge of a store's runs. The keys are divided into ranges, and each range has a
- * <b>stack</b> of runs, in which newer entries replace older ones.
+ * Chooses the next merge of a store's runs, which other stores call a compaction. The keys are
+ * divided into ranges, and each range has a <b>stack</b> of runs, in which newer entries replace
+ * older ones. A <b>flush</b> of the memtable adds new runs on top of the stacks.
  *
  * <p>A <b>complete</b> merge rewrites whole stacks, and frees the space of their replaced entries,
  * the <b>garbage</b>. It is due when the whole store has too much garbage, and takes the stack with

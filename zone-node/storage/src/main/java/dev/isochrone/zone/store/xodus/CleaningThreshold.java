@@ -1,7 +1,9 @@
 package dev.isochrone.zone.store.xodus;
 
 /**
- * Decides how much of a store's files must be in use; below that share, Xodus' cleaner works.
+ * Decides when the cleaner of Xodus, the storage engine, works. Xodus only appends to its files,
+ * and its cleaner frees a file by copying the live rows out of it. The cleaner works while the
+ * share of the files' bytes that is live, or <b>used</b>, is below a threshold.
  *
  * <p>To clean one file, Xodus rewrites all live rows of every flush that touches the file. A store
  * of a few files could never reach a high share, and would be rewritten again and again. So a small
@@ -23,7 +25,10 @@ final class CleaningThreshold {
     return fileBytes - usedBytes * 100 / usedPercent(usedBytes) > BACKLOG_BYTES_MAX;
   }
 
-  /** The share for a store whose content has this size. */
+  /**
+   * The threshold for a store with this much live content: the share that leaves it {@code
+   * FREE_BYTES_ALLOWED} of dead bytes, but between the percentages for small and large stores.
+   */
   static int usedPercent(long usedBytes) {
     int percent = (int) (100.0 * usedBytes / ((double) usedBytes + FREE_BYTES_ALLOWED));
     return Math.max(USED_PERCENT_SMALL, Math.min(USED_PERCENT_LARGE, percent));
