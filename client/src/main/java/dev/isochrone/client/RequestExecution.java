@@ -36,15 +36,18 @@ import org.jspecify.annotations.Nullable;
  * Executes one row request, including retries, redirects and timeouts. Most requests are answered
  * by the first server and never create a {@link RetryState}.
  *
- * <p>A {@link RequestPlan} lists the servers to ask. A write first gets a sequence number in the
- * client's write session, with which its partition applies it only once, however often it is sent.
- * Each send is an <b>attempt</b>. After a refusal, the retry state chooses the next <b>step</b>:
- * send again, pause, fetch the directory, renew the session or fail.
+ * <p>A {@link RequestPlan} lists the servers to ask. It is <b>near</b> if any replica may serve the
+ * request. A write first gets a sequence number in the client's write session, with which its
+ * partition applies it only once, however often it is sent. Each send is an <b>attempt</b>. After a
+ * refusal, the retry state chooses the next <b>step</b>: send again, pause, fetch the directory,
+ * renew the session or fail.
  *
  * <p>Each step runs on the thread that finished the previous one: the caller's thread, the
  * channels' event loop or the client's timer. If a server does not answer in time, its attempt is
  * <b>overdue</b>, and the client also asks the next server. A slow get may also be sent to a second
  * replica, as a <b>hedge</b>. The first answer from any of them completes the request.
+ *
+ * <p>The request holds one of the dispatcher's permits, which it releases when it ends.
  */
 final class RequestExecution<V> implements WriteSessionManager.Waiter {
   /**
@@ -414,8 +417,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private void onRefused(Refusal refusal) {
-    // A block whose earlier attempt may have been written is no longer valid, because its rows have
-    // moved apart. WriteBlock then writes them one by one.
+    // A block writes several rows with one request. If an earlier attempt may have been written,
+    // and the block is now refused as invalid, its rows have moved apart. WriteBlock then writes
+    // them one by one.
     if (refusal.code() == RefusalCode.INVALID_REQUEST
         && isUnknown()
         && request instanceof RowRequest.Write write
@@ -546,10 +550,15 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     sessions.acquire(this);
   }
 
+  /**
+   * Ends the request with this refusal, unless an earlier attempt may have taken effect: the caller
+   * then learns that the outcome is unknown.
+   */
   private void giveUp(Refusal refusal) {
     completeWith(retryState == null ? refusal : retryState.finalRefusal(refusal));
   }
 
+  /** Ends the request with exactly this refusal. */
   private void completeWith(Refusal refusal) {
     if (markEnded()) {
       result.completeExceptionally(refusal.asExceptionOf(id.text()));

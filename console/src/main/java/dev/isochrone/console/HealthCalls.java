@@ -27,7 +27,12 @@ import java.util.Optional;
 final class HealthCalls {
   record Health(List<Finding> problems, List<Loss> losses, List<RegionHealth> regions) {}
 
-  /** What the loss of a region would cost now. */
+  /**
+   * What the loss of a region would cost now.
+   *
+   * @param needsOperator whether a person would have to act before all rows are served again; empty
+   * if that is unknown
+   */
   record Loss(Optional<Boolean> needsOperator, String says) {}
 
   record Finding(boolean isFailure, String says, Optional<Instant> since, String next) {
@@ -51,6 +56,12 @@ final class HealthCalls {
    */
   record NodeHealth(NodeId name, Zone zone, Optional<Figures> figures, long suspectedBy) {}
 
+  /**
+   * A node's figures, over all its replicas.
+   *
+   * @param leads how many of them lead their partitions
+   * @param disk the used share of the fullest disk, in percent
+   */
   record Figures(int replicas, long leads, long storedBytes, double disk) {}
 
   record PartitionHealth(

@@ -68,9 +68,10 @@ public enum HistoryCheck {
   }
 
   /**
-   * Compares a peer's welcome with the outbox, and returns the event for the sender: the welcome if
-   * the link may stream, {@code Diverged} if the histories differ, or {@code Broken} if the link
-   * must try again later.
+   * Compares a peer's <b>welcome</b> with the outbox. The welcome is the peer's answer when a link
+   * opens, and says how far the peer has come. Returns the event for the sender: the welcome if the
+   * link may stream, {@code Diverged} if the histories differ, or {@code Broken} if the link must
+   * try again later.
    *
    * <p>After a broken stream, the peer's partitions can be at different cursors, and perhaps only
    * the greatest one lies in the part that the outbox has lost. So both the greatest and the least
@@ -89,6 +90,8 @@ public enum HistoryCheck {
       return new SenderEvent.Diverged(welcome.session(), greatest, SENDER_LOST_CHANGES);
     }
     HistoryCheck result = compare(outbox, applied.cursor(), applied.frontier(), batchBytesMax);
+    // The outbox never had the changes of rows that came by a split or merge, so a matching
+    // position does not prove that the peer has them.
     if (result == SHARED && outbox.mayLackInheritedRows(applied)) {
       return new SenderEvent.Diverged(welcome.session(), applied.cursor(), PEER_LOST_CHANGES);
     }
@@ -96,8 +99,8 @@ public enum HistoryCheck {
       return new SenderEvent.Broken(
           welcome.session(), "the partition has just started, and waits for its other links");
     }
-    // Read the watermark after the comparison, so that it reflects a copy of all rows that has
-    // begun meanwhile.
+    // The welcome gets the outbox's latest watermark. Read it after the comparison, so that it
+    // reflects a copy of all rows that has begun meanwhile.
     return result == SHARED
         ? new SenderEvent.Welcomed(
             welcome.session(), applied, welcome.credits(), Optional.of(outbox.announced()))

@@ -153,7 +153,8 @@ public final class EraseCommand extends ClientCommand {
 
   /**
    * Lists the other tables that may still have the rows: the originals, restored copies and
-   * predecessors of these tables, and dropped tables of the same names.
+   * predecessors of these tables, and dropped tables of the same names. A predecessor is a table
+   * that a load has replaced.
    */
   private static List<Remainder> otherTables(IsochroneClient client, List<TableSpec> tables)
       throws RefusedException {

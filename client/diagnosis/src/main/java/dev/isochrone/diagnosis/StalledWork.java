@@ -12,7 +12,10 @@ import java.util.TreeMap;
 final class StalledWork {
   private StalledWork() {}
 
-  /** Returns one problem for each piece of work, however many servers report it. */
+  /**
+   * Returns one problem for each piece of work, however many servers report it. {@code Stall.where}
+   * names the work. A report that calls it a failure wins over one that only calls it a wait.
+   */
   static List<Problem> of(StatusResponses responses) {
     Map<String, Problem> byPlace = new TreeMap<>();
     for (NodeStatus node : responses.responding()) {

@@ -10,8 +10,9 @@ import org.apache.ratis.statemachine.StateMachine;
 
 /**
  * Permanently stops a member that has applied entries which its leader lacks. This happens to a
- * member that returns after an operator left it out of an election ({@link CutNote#without}). Ratis
- * would let it keep its state, and reject the leader's entries forever.
+ * member that returns after an operator, recovering from damaged logs, has let the others elect a
+ * leader without it ({@link CutNote#without}). Ratis would let it keep its state, and reject the
+ * leader's entries forever.
  *
  * <p>The guard compares the member's last applied entry with the previous entry that each append
  * request names. Until a leader reaches the member, its votes do no harm: the entries that replaced

@@ -9,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A proposal that has been submitted and has no outcome yet. If it fails before it was passed to
- * {@code onAppend}, it is refused, and will never take effect. If it fails later, its outcome is
- * unknown. An atomic stage ensures that a refused proposal is never appended.
+ * A proposal that has been submitted and has no outcome yet. When the leader appends it to its log,
+ * it is passed to the state machine's {@code onAppend}. If it fails before that, it is refused, and
+ * will never take effect. If it fails later, its outcome is unknown. An atomic stage ensures that a
+ * refused proposal is never appended.
  */
 final class PendingProposal<P extends Proposal> {
   private enum Stage {

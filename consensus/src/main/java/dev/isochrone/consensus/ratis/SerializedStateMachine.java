@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes the calls of apply, leadership changes and installs to the state machine. Ratis calls
- * on several threads and sometimes holds locks under which nothing may block. Such calls are passed
- * to a separate thread.
+ * Serializes the calls to the state machine: applying entries, changes of leadership, and
+ * <b>installs</b>, which replace its state by one that is fetched from the leader. Ratis calls on
+ * several threads and sometimes holds locks under which nothing may block. Such calls are passed to
+ * a separate thread.
  *
  * <p>Invariants: {@code logPosition} advances by one entry at a time, or by an install. After a
  * failure, the state machine is not called again.
@@ -53,10 +54,13 @@ final class SerializedStateMachine<P extends Proposal> {
 
   private final LeadershipTracker leadershipTracker = new LeadershipTracker();
   private final ThreadPoolExecutor executor;
+  /** Whether a task that reports a loss of leadership is queued already. */
   private final AtomicBoolean isLossPending = new AtomicBoolean();
   private final AtomicBoolean isFailureReported = new AtomicBoolean();
+  /** Whether this process is closing the member, so that a stop is expected. */
   private volatile boolean closeRequested;
   private volatile boolean installing;
+  /** The first error that has stopped the member; null if there was none. */
   private volatile @Nullable Throwable failure;
 
   private final Object lock = new Object();
@@ -110,6 +114,8 @@ final class SerializedStateMachine<P extends Proposal> {
         applyNext(position, entry, proposal);
       } catch (ApplyAbandonedException e) {
         LOG.info("{}: stopping before entry {}: {}", group, position, e.getMessage());
+        // The server stops, and the next start replays the entry. That is no fault, so the listener
+        // is not told, but `failure` still keeps later entries from the state machine.
         isFailureReported.set(true);
         failure = e;
         beginClose();
@@ -197,6 +203,9 @@ final class SerializedStateMachine<P extends Proposal> {
     }
   }
 
+  /**
+   * Tells the state machine of a lost term, if one is still unreported. The term 0 stands for none.
+   */
   private void reportLossLocked() {
     long term = leadershipTracker.takeLostTerm();
     if (term != 0) {
@@ -361,12 +370,13 @@ final class SerializedStateMachine<P extends Proposal> {
     }
   }
 
-  /** A failure that Ratis itself does not notice. */
+  /** Stops the member and tells the listener, after a failure that Ratis itself does not notice. */
   void fail(Throwable cause) {
     recordFailure(cause);
     reportFailure();
   }
 
+  /** Logs the first failure and stops the member, but does not tell the listener. */
   private void recordFailure(Throwable cause) {
     if (failure == null) {
       LOG.error("{}: Raft member stopped after an unrecoverable error", group, cause);
@@ -374,6 +384,10 @@ final class SerializedStateMachine<P extends Proposal> {
     stop(cause);
   }
 
+  /**
+   * Keeps the first cause, and ends the leadership and the pending proposals. The term {@code
+   * Long.MAX_VALUE} says that the member will not lead again.
+   */
   private void stop(Throwable cause) {
     if (failure == null) {
       failure = cause;
@@ -382,6 +396,7 @@ final class SerializedStateMachine<P extends Proposal> {
     pendingProposals.close("the Raft member stopped after an error");
   }
 
+  /** Tells the listener of the recorded failure, at most once and on a new thread. */
   private void reportFailure() {
     Throwable cause = failure;
     if (cause != null && isFailureReported.compareAndSet(false, true)) {

@@ -9,7 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Delivers change batches to the partitions of this region. Thread-safe; never blocks. */
+/**
+ * Delivers the changes from other regions to the partitions of this region. Thread-safe; never
+ * blocks.
+ *
+ * <p>A batch comes from one partition of another region, the <b>origin partition</b>. It is split
+ * into <b>parts</b>, one for each local partition that has rows in it. The other partitions must
+ * still learn that the batch has passed, and an <b>advance</b> moves their cursors in bulk.
+ */
 @FunctionalInterface
 public interface PartitionDelivery {
   /**

@@ -2,7 +2,10 @@ package dev.isochrone.model.access;
 
 import java.util.Optional;
 
-/** A change of the {@link AccessPolicy}; {@link PolicyEditor} applies it. */
+/**
+ * A change of the {@link AccessPolicy}; {@link PolicyEditor} applies it. The constructors call
+ * {@code Principal.local} only to check that a name is valid.
+ */
 public sealed interface AccessChange {
   /** Refused if the name is taken, unless the change is a repetition. */
   record CreateUser(String name, PasswordKey key) implements AccessChange {

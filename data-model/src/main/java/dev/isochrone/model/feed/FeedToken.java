@@ -15,13 +15,15 @@ import java.util.TreeMap;
 
 /**
  * How far a consumer has read a feed. The consumer sends it with each request, so no server
- * remembers consumers. It names no partition or node, so it is valid everywhere, unless it follows
- * one region's copy of a multi-master table.
+ * remembers consumers. It names no partition or node, so it is valid everywhere. The exception is a
+ * multi-master table: each region receives its versions in another order, so the token follows one
+ * region's copy.
  *
  * <p>A table can replace another one, for example by a rewrite. The feed then first returns the
  * difference between the two tables, the <i>replacement</i>, row by row.
  *
- * @param scope {@link FeedScope#fingerprint}
+ * @param scope a checksum of the feed's scope and cluster ({@link FeedScope#fingerprint}), which
+ * tells this feed's tokens from others
  * @param since the feed's start: it has the versions with later times
  * @param lastChange the time of the latest change that the consumer has got; at least {@code since}
  * @param homeVersion the failovers up to this version have lost nothing that the consumer has read
@@ -29,7 +31,7 @@ import java.util.TreeMap;
  * @param replaced the next row of the replacement; present while the consumer gets the replacement
  * with which the table began
  * @param safeOrigins the loss of these regions takes away nothing that the consumer has read
- * @param copy present for a multi-master table
+ * @param copy the region's copy that the feed follows; present for a multi-master table
  */
 public record FeedToken(
     int tableId,

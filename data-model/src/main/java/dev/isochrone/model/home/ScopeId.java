@@ -5,8 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Names a set of rows that move together (a {@link HomeScope}) in the directory, without revealing
- * data of rows.
+ * Names a set of rows that move together to another home (a {@link HomeScope}) in the directory,
+ * without revealing data of rows. A table's <b>home rule</b> gives each row a home, for example NL
+ * and FR to eu-west. A scope is one partition key, all rows with one value such as NL, or all rows
+ * that the rule gives to a region.
  *
  * @param token a keyed hash of the scope, so that the directory contains no key of a row
  * @param name the region, for a scope of the kind {@code REGION}. The value, if the home rule is by

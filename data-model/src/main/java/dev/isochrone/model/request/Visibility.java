@@ -9,9 +9,10 @@ import java.util.Optional;
 
 /**
  * Decides when readers see a patch: the versions that a staged commit writes into a table. Writing
- * a patch can take minutes, but all of it must appear at one moment, its <i>publication</i>. The
- * directory remembers the <i>span</i> of each patch, from before its first version to its
- * publication. Pure.
+ * a patch can take minutes, but all of it must appear at one moment, its <i>publication</i>. Once
+ * all of it is written, the commit <i>seals</i> the table, which stops strong reads until the
+ * publication. The directory remembers the <i>span</i> of each patch, from before its first version
+ * to its publication. Pure.
  *
  * <pre>
  *   ------ from ------------------- sealedAt ---------- to ------

@@ -11,12 +11,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The rows of one table that belong to a subject. The scope has only a digest of their key value,
- * because the directory reaches all regions and outlives an erasure.
+ * The rows of one table that belong to a subject: all rows, or those whose keys begin with one
+ * value, such as a customer's id. The scope has only a digest of that value, because the directory
+ * reaches all regions and outlives an erasure.
  *
- * @param table the first id of the table, which loads don't change
- * @param selector empty for all rows. Otherwise the digest of the first key column's value, or with
- * a locality of the home and that value
+ * @param table the table's first id, which it keeps when a load replaces it by a table with a new
+ * id
+ * @param selector empty for all rows. Otherwise the digest of the first key column's value. In a
+ * table with a locality, it is the digest of the home and that value
  */
 public record SubjectScope(int table, Bytes selector) {
   private static final int SELECTOR_BYTES = 16;

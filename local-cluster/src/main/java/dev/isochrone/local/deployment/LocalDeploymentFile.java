@@ -41,10 +41,12 @@ public record LocalDeploymentFile(
     @Nullable String domain,
     @Nullable ProxyPart proxies,
     @Nullable Boolean tls) {
+  // The default ports of a server.
   private static final int CLIENT = 7400;
   private static final int INTERNAL = 7401;
   private static final int RAFT = 7402;
   private static final int HTTP = 7403;
+  /** The last byte of a controller's address. The nodes of a region are numbered from 1. */
   static final int CONTROLLER = 200;
 
   /** The top-level domain {@code internal} is reserved for private use. */
@@ -117,6 +119,7 @@ public record LocalDeploymentFile(
       return everyNode().values().stream().filter(node -> node.joined() == null).toList();
     }
 
+    /** Describes this region for the founding file, with which the controllers start. */
     private FoundingFile.RegionPart founding(LocalDeploymentFile file) {
       SortedMap<String, FoundingFile.ControllerPart> controllerParts = new TreeMap<>();
       controllers.forEach((id, at) ->
@@ -267,6 +270,10 @@ public record LocalDeploymentFile(
     return new LocalDeploymentFile(cluster, parts, DOMAIN, /* proxies= */ null, /* tls= */ null);
   }
 
+  /**
+   * Plans a node for each zone. The prefix is the region's part of the address, such as {@code
+   * 127.1.2.}.
+   */
   static SortedMap<String, NodePart> nodes(Region region, List<Zone> zones, String prefix) {
     SortedMap<String, NodePart> nodes = new TreeMap<>();
     for (Zone zone : zones) {

@@ -13,7 +13,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** All regions that leave or have left. Their names are never used again. */
+/**
+ * All regions that leave the cluster or have left it. Their names are never used again.
+ *
+ * <p>In a table with a region column, rows can still name a region after its removal. So a removed
+ * region has an <b>heir</b> in each such table: the region that is now the home of these rows.
+ */
 public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
   public static final DepartureRecords NONE = new DepartureRecords(new TreeMap<>());
 
@@ -52,6 +57,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
     return Optional.ofNullable(byRegion.get(region)).flatMap(DepartureRecord::preferredHeir);
   }
 
+  /** Adds or replaces the record of a departure. The new record has no heirs. */
   public DepartureRecords with(Departure departure, Optional<Region> preferredHeir) {
     SortedMap<Region, DepartureRecord> next = new TreeMap<>(byRegion);
     next.put(departure.region(), new DepartureRecord(departure, preferredHeir, new TreeMap<>()));
@@ -80,7 +86,7 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
     return map(each -> each.withHeirs(heirs -> regions.forEach(heir -> heirs.remove(table, heir))));
   }
 
-  /** Forgets the heirs in all other tables. */
+  /** Keeps only the heirs in these tables. */
   public DepartureRecords retaining(Collection<TableSpec> tables) {
     Set<Integer> ids = new SqlTables(tables).byId().keySet();
     return map(each -> each.withHeirs(heirs -> heirs.keySet().retainAll(ids)));

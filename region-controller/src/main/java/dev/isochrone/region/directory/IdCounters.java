@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next origin number and table id, and the ids of recent requests. Numbers are never reused. A
- * request is remembered so that its repetition changes nothing. Besides the creation of a table,
- * DDL statements, loads and staged commits note their requests here.
+ * The directory's counters for the next origin number and table id, and the ids of recent requests.
+ * Numbers are never reused.
+ *
+ * <p>A client repeats a request whose answer was lost. The request is remembered so that its
+ * repetition changes nothing, and for example creates no second table. Besides the creation of a
+ * table, DDL statements, loads and staged commits note their requests here.
  *
  * @param origin number of the next region incarnation
  * @param table id of the next table
@@ -20,7 +23,10 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
 
   static final IdCounters FIRST = new IdCounters(1, 1, List.of());
 
-  /** The table id that a creation request received. */
+  /**
+   * A remembered request, with the table id that it received; 0 if it only notes the end of a
+   * staged commit.
+   */
   public record CreatedTable(String request, int table) {}
 
   public IdCounters {
@@ -40,10 +46,18 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
     return new IdCounters(Math.addExact(origin, 1), table, created);
   }
 
+  /**
+   * Passes over origin numbers. A restored directory does so, because the lost one may have given
+   * them out.
+   */
   IdCounters skippingOrigins(int count) {
     return new IdCounters(Math.addExact(origin, count), table, created);
   }
 
+  /**
+   * Passes over table ids that have just been given out or reserved, or that servers may know from
+   * a lost state of the directory.
+   */
   public IdCounters skippingTables(int count) {
     return new IdCounters(origin, Math.addExact(table, count), created);
   }

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * Finds out whether a region could inherit a home's rows without losing any commit from before a
- * home version, that is, any commit that an older directory has routed. It needs successive surveys
- * of the nodes. Not thread-safe.
+ * home version, that is, any commit that an older directory has routed. The controllers ask this
+ * before they end a failover or a change of standbys. It needs successive <b>surveys</b>, each with
+ * the status of the nodes. Not thread-safe.
  *
  * <p>Once the heir has received the home's freeze of that version, it has the rows of these
  * commits. But they may have committed with a time after the freeze, so a cut could still revert
@@ -31,6 +32,8 @@ final class EarlierCommits {
    * Whether all partitions of the heir are known to have the home's commits from before a version.
    */
   boolean areIn(RegionEntry heir, Region home, int version, List<NodeStatus> nodes) {
+    // Each partition needs the freeze. And no sender may be withholding a freeze, as it does until
+    // its disks are verified.
     if (FailoverEnder.findLacking(heir, home, from -> from.receivedFreeze() >= version, nodes)
             .isPresent()
         || arrived(home, heir.region(), nodes).anyMatch(Arrived::isFreezeWithheld)) {

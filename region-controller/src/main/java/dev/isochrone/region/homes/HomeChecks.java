@@ -26,6 +26,10 @@ import java.util.function.Predicate;
  * The checks before a move, failover or failback. Each returns the refusal, or empty if the change
  * may go ahead. Pure functions.
  *
+ * <p>A <b>scope</b> is a set of rows that move together: a partition key, the rows with one value,
+ * or all rows of a region. {@code operation.check(activity, region)} gives the refusal if that
+ * activity stands in the operation's way.
+ *
  * @param directory that of the state
  */
 record HomeChecks(GlobalDirectoryState state, Directory directory) {
@@ -38,7 +42,11 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
             "no home can move while servers may go back to 0.1.0; upgrade all of them, then run 'isochrone upgrade finalize'");
   }
 
-  /** Refuses a request that is older than the last move of one of these scopes. */
+  /**
+   * Refuses a request that is older than the last move of one of these scopes, so that a late
+   * repetition never undoes a newer move. An epoch below {@code HomeVersions.FIRST} stands for no
+   * move.
+   */
   static Optional<Refusal> checkUnmoved(HomeRequest request, List<MovedScope> scopes) {
     return scopes.stream()
         .filter(each -> each.epoch() >= HomeVersions.FIRST && each.epoch() > request.homeVersion())
@@ -63,9 +71,10 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
   }
 
   /**
-   * Checks an orderly move, whose new home waits for all former ones. The new home must be in the
-   * rows' residency domain, and keep its copies in the same regions as the present home. No region
-   * whose last writes it would need may be failed over.
+   * Checks an orderly move, whose new home waits for the last writes of all former homes. The new
+   * home must be in the rows' residency domain, and keep its copies in the same regions as the
+   * present home. No region whose last writes it would need may be failed over. A former home is
+   * such a region ("forced") if its open failover happened when it lost the rows, or later.
    */
   Optional<Refusal> checkMove(Operation operation, TableSpec table, MovedScope present, Region to) {
     Optional<Refusal> refusal =
@@ -104,6 +113,7 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
             copies(table, to));
   }
 
+  /** Refuses a further moved key or value once the directory has its maximum of them. */
   Optional<Refusal> checkLimit(TableSpec table, ScopeId scope) {
     boolean isAddition =
         scope.kind() != ScopeId.Kind.REGION

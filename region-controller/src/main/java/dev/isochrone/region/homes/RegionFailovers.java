@@ -52,14 +52,17 @@ import org.slf4j.LoggerFactory;
  * Only the leader of the global directory answers. Thread-safe; never blocks.
  *
  * <p>While leases are in force, a failover is proposed only after the region's last lease has run
- * out. The operator's request then revokes the region in the {@link LeaseLedger}, and is answered
- * with the stage {@code FENCING}. Once the lease has run out, {@code upkeep} or a repeated request
- * commits the failover. Without leases, the operator must state that the region is isolated, and
- * the failover is committed at once.
+ * out. The operator's request, its <b>order</b>, first <b>revokes</b> the region in the {@link
+ * LeaseLedger}, so that the region gets no further leases. The request is answered with the stage
+ * {@code FENCING}. Once the lease has run out, {@code upkeep} or a repeated request commits the
+ * failover. Without leases, the operator must state that the region is isolated, and the failover
+ * is committed at once.
  *
- * <p>{@link LeaderRounds} orders the grants and failovers. After a failover, {@link CutDriver} lets
- * the heirs revert torn transactions, and {@link FailoverEnder} ends the failover when the region
- * is back.
+ * <p>{@link LeaderRounds} runs the grants and failovers one at a time, each in a <b>round</b>,
+ * after a majority has confirmed this leader. After a failover, {@link CutDriver} lets the heirs
+ * revert torn transactions, and the cut is <b>open</b> until they have done so. An order with
+ * {@code keepsAll} makes them revert nothing, or nothing more. {@link FailoverEnder} ends the
+ * failover when the region is back.
  */
 public final class RegionFailovers {
   private static final Logger LOG = LoggerFactory.getLogger(RegionFailovers.class);
@@ -192,6 +195,10 @@ public final class RegionFailovers {
         round -> unless(checkLostAreFenced(round), () -> submit(round.state(), end)));
   }
 
+  /**
+   * Refuses while a departing region that has lost its links to the others may still hold a lease,
+   * and so may still serve its rows.
+   */
   private static Optional<Refusal> checkLostAreFenced(Round round) {
     return round.state().departures().pending().stream()
         .filter(Departure::isSealed)
@@ -214,6 +221,10 @@ public final class RegionFailovers {
         .thenApply(outcome -> outcome.map(state -> leaseState(state, round.ledger())));
   }
 
+  /**
+   * The lease policy, and the nodes that don't obey it yet. A policy that is turned on comes into
+   * force only when there are no such nodes.
+   */
   private static LeaseState leaseState(GlobalDirectoryState state, LeaseLedger ledger) {
     LeasePolicy policy = state.leases();
     if (!policy.isOn() || policy.isInForce()) {
@@ -250,6 +261,10 @@ public final class RegionFailovers {
                 state));
   }
 
+  /**
+   * Whether the region was failed over after the caller's dry run; false if the request names no
+   * dry run.
+   */
   private static boolean hasFailedOverSincePlan(
       GlobalDirectoryState state, FailoverRequest request) {
     return lastFailover(state, request.order().region())
@@ -260,6 +275,7 @@ public final class RegionFailovers {
     return state.homes().versions().openCut(order.region()).isPresent();
   }
 
+  /** Adds to the plan of a dry run whether a controller of the region still answers. */
   private CompletableFuture<Outcome<FailoverPlan>> probe(
       FailoverRequest request, FailoverPlan plan) {
     RegionRecord region = controlPlane.global().regions().get(request.order().region());
@@ -292,6 +308,11 @@ public final class RegionFailovers {
     return then(completedFuture(planned), plan -> execute(round, request, plan));
   }
 
+  /**
+   * Takes the next step of an order. If the order only ends the reverts of an open cut, it submits
+   * that. Otherwise it refuses an order whose heirs differ from those of its preview, revokes the
+   * region if leases are in force, and commits the failover once the region can't serve any more.
+   */
   private CompletableFuture<Outcome<FailoverPlan>> execute(
       Round round, FailoverRequest request, FailoverPlan plan) {
     GlobalDirectoryState state = round.state();

@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one disk of each controller as a member of a directory's Raft group: if a disk is lost, the
- * controller's next one replaces it. Acts on the member that leads. Used by one thread.
+ * controller's next one replaces it. Each disk is a member of its own, because a new one lacks the
+ * votes of the former. The second disk of {@code c1} has the name {@code c1-disk2}. Acts on the
+ * member that leads. Used by one thread.
  */
 public final class DirectoryMembers {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMembers.class);
@@ -29,7 +31,10 @@ public final class DirectoryMembers {
   private final String directory;
   private volatile String lastLogged = "";
 
-  /** A step in a group that this controller has left may never end, so each gets its own mover. */
+  /**
+   * A mover changes a group's members step by step. A step in a group that this controller has left
+   * may never end, so each group gets its own mover.
+   */
   private final Map<Group<?>, MemberMover> movers = new HashMap<>();
 
   /**
@@ -67,7 +72,8 @@ public final class DirectoryMembers {
 
   private MemberMover newMover() {
     return new MemberMover(
-        // Ratis repeats what a member misses that has not opened the group yet.
+        // A new member always counts as ready. If it has not opened the group yet, Ratis repeats
+        // what it misses.
         member -> CompletableFuture.completedFuture(Optional.empty()),
         event -> {
           if (!event.equals(lastLogged)) {

@@ -13,7 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** A step of a staged commit: see {@link CommitChanges}. It may come late or twice. */
+/**
+ * A step of a staged commit, as a command for the directory; {@link CommitChanges} applies it. It
+ * may come late or twice.
+ *
+ * <p>The gateway closes tables to other writers, and uploads its rows into hidden tables ({@code
+ * Stage}). If the commit has patches, {@code Decide} follows, after which the commit can't fail,
+ * and the gateway writes the patches into their tables. {@code Seal} then stops strong reads, and
+ * {@code Publish} shows all changes at once. Most steps begin a fence, which must end before the
+ * next step.
+ */
 public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   int ID_CHARACTERS_MAX = 200;
 
@@ -47,7 +56,8 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   /**
    * The definition of a hidden table.
    *
-   * @param table has the id of the table that it replaces or patches. A new one has a first id
+   * @param table has the id of the table that it replaces or patches. A new table instead has a
+   * "first id", which SQL has reserved for it
    * @param lockHolder empty unless other transactions may still write the old table. For a patch,
    * it is the id of the transaction whose row locks the hidden table stores
    */
@@ -100,9 +110,9 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Gives a replacement further moved homes of its closed table, before it gets any row. The
-   * directory knows a moved key only by a token, a hash that depends on the table's id, so the
-   * gateway computes the new tokens.
+   * Copies records of moved homes from a closed table to its replacement, before the replacement
+   * gets any row. The directory knows a moved key only by a token, a hash that depends on the
+   * table's id, so the gateway computes the new tokens.
    *
    * @param tokens maps each token in the closed table to the token in the replacement
    */
@@ -138,7 +148,8 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   }
 
   /**
-   * Says that all rows are written.
+   * Says that all rows are written, and stops strong reads of the changed tables until the
+   * publication.
    *
    * @param after the commit's step when the caller began to write them
    * @param at by a node's clock

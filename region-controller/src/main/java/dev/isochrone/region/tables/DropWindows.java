@@ -16,9 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides when the leader purges {@linkplain DroppedTables kept tables}: dropped or replaced tables
- * that stay for an undrop. As a rule, a table expires one window of history after its drop. Pure
- * functions.
+ * Decides when the leader of the controllers purges {@linkplain DroppedTables kept tables}: dropped
+ * or replaced tables that stay for an undrop. As a rule, a table expires one window of history
+ * after its drop. Pure functions.
+ *
+ * <p>A load replaces a table by a successor with a new id, and the old table is its
+ * <b>predecessor</b>. All of them share a <b>first id</b>, the id from before the first load.
  */
 public record DropWindows(GlobalDirectoryState state) {
   /**
@@ -76,6 +79,10 @@ public record DropWindows(GlobalDirectoryState state) {
    * When a kept table expires, apart from the tables that need it. A table that a load has replaced
    * during a failover must stay for the conflict records of the failed region: until the failback,
    * and for one more window.
+   *
+   * <p>That can only concern a table with rows that have had another home. The failback is still to
+   * come while a successor has rows that began at the heir, and have never had their home in the
+   * failed region.
    */
   private Instant ownEnd(TableSpec kept, Set<Integer> surplus) {
     Duration window = kept.attributes().history();
@@ -104,6 +111,7 @@ public record DropWindows(GlobalDirectoryState state) {
     return first.isAfter(second) ? first : second;
   }
 
+  /** The directory's records of the table's sets of rows whose home has moved. */
   private Stream<MovedScope> scopes(TableSpec table) {
     return state.homes().of(table.name()).values().stream();
   }

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A step of a load. It changes all its tables or none, and a repetition changes nothing.
+ * A step of a load, as a command for the directory. A load closes each <b>old table</b> to writers,
+ * and creates a <b>hidden table</b> that the client fills and that then replaces the old one. A
+ * step changes all its tables or none, and a repetition changes nothing.
  *
  * @param load the id of the load
  * @param loadedAt for a commit: a time that no row of the hidden tables is after
- * @param successors for a begin by SQL; without them, the hidden tables are like the old ones
+ * @param successors for a begin by SQL; without them, the hidden tables are defined like the old
+ * ones
  */
 public record LoadCommand(
     Step step,
@@ -29,7 +32,11 @@ public record LoadCommand(
   /** The most tables of a load. The directory must remember the begin and the commit of each. */
   public static final int TABLES_MAX = 100;
 
-  /** See {@link LoadChanges}. */
+  /**
+   * The steps, which {@link LoadChanges} applies. BEGIN closes the old tables and creates the
+   * hidden ones. PREPARE stops all writes and strong reads of both. COMMIT gives each hidden table
+   * the name of its old table, and ROLL_BACK drops the hidden tables instead.
+   */
   public enum Step {
     BEGIN(1),
     PREPARE(2),
@@ -53,7 +60,8 @@ public record LoadCommand(
   /**
    * The definitions of the hidden tables.
    *
-   * @param basis as in {@link DefinitionCommand}
+   * @param basis a digest of the tables' definitions on which these are based, as in {@link
+   * DefinitionCommand}
    * @param tables each with the id and name of the table that it replaces
    */
   public record Successors(long basis, List<TableSpec> tables) {}

@@ -34,6 +34,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves loads on the leader of the global directory: it commits a load once the regions have its
  * rows, and rolls back loads that are silent or can't commit. Thread-safe; never blocks.
+ *
+ * <p>A load's caller begins it, fills its hidden tables, prepares it, which stops their writes, and
+ * then commits it. The begin and the prepare each raise the home version. A region <b>obeys</b>
+ * such a step once its partitions have frozen that version. The caller must renew its load
+ * meanwhile: a load is <b>silent</b> after {@code SILENCE_MAX} without a call.
  */
 public final class LoadDriver extends OperationDriver<LoadCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(LoadDriver.class);
@@ -57,6 +62,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   /** When this leader first saw each load, by the id of its hidden table. */
   private final Map<Integer, Long> begunNanos = new ConcurrentHashMap<>();
 
+  /** When {@code attemptAll} last ran, to notice a pause of this process. */
   private final AtomicLong lastRoundNanos = new AtomicLong();
 
   public LoadDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
@@ -186,6 +192,7 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
     }
   }
 
+  /** Reports the loads that have kept writers waiting for long, for operators. */
   private List<Stall> findLasting() {
     long now = ticker.nanos();
     List<Stall> lasting = new ArrayList<>();

@@ -21,8 +21,13 @@ import java.util.stream.Collectors;
 
 /**
  * The end of a staged commit, in one change of the directory. It opens the closed tables, shows the
- * hidden ones, and then changes the definitions like any DDL. A decided commit stores its
- * publication until then. Pure functions.
+ * hidden ones, and then changes the definitions like any DDL. Once the directory has decided that a
+ * commit succeeds, it stores the commit's publication until it applies it. Pure functions.
+ *
+ * <p>A <b>part</b> ({@code Open}) is the share of one table in the commit. Its role says what its
+ * hidden table is: a {@code NEW} table, a {@code REPLACEMENT} of the closed table, or a {@code
+ * PATCH} to it. "The same version" means that a method does not raise the directory's version; its
+ * caller does.
  *
  * @param change has the commit's id. It creates nothing: new and replaced tables are among the
  * changed ones, with the ids of their hidden tables
@@ -40,6 +45,8 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
    */
   static Plan plan(GlobalDirectoryState state, DefinitionCommand wanted) throws RefusedException {
     Checks.require(DefinitionChanges.checkBasis(state, wanted.basis()));
+    // The gateway knows a new table by the id that SQL has reserved for it, its "first id", and a
+    // replaced table by its present id. These are the keys of the two maps.
     Map<Integer, Open> uploaded = new HashMap<>();
     Map<Integer, Open> replaced = new HashMap<>();
     for (Open part : ClosedTables.parts(state.tables(), wanted.requestId())) {
@@ -128,6 +135,12 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
             ClosedTables.get(tables, part.table()), ClosedTables.get(tables, part.hiddenName()));
   }
 
+  /**
+   * Ends a part. A new table becomes visible, still under its hidden name. A replacement is only
+   * prepared here, and {@code applyTo} swaps it in. Any other table opens again and loses its
+   * hidden table. A patched table also notes the span of time in which the patch was applied, so
+   * that reads of the past can hide a half-applied patch.
+   */
   private void open(Map<TableName, TableSpec> tables, Open part, HlcTimestamp at) {
     if (part.role() == Role.NEW) {
       ClosedTables.show(tables, part, part.hiddenName(), at, /* hasLostMoves= */ false);

@@ -5,10 +5,12 @@ import dev.isochrone.region.directory.Generation;
 import java.util.List;
 
 /**
- * A controller's place in the Raft group of a directory, as that controller sees it.
+ * A controller's place in the Raft group of a directory, as that controller sees it. The members of
+ * the group are named after the controllers' disks.
  *
  * @param disk the name of its disk; while it waits, the name that it asks for
- * @param members the disks that its log names last
+ * @param generation which group it is. Each restore after a lost majority founds a new one
+ * @param members the members according to the latest configuration in its log
  */
 public record Seat(NodeId disk, Role role, Generation generation, long term, List<NodeId> members) {
   /** What the controller does in the group. */
@@ -17,10 +19,11 @@ public record Seat(NodeId disk, Role role, Generation generation, long term, Lis
     WAITING,
     /** It is no member. */
     OUTSIDE,
+    /** It is a member. A leader has this role too while the members are changing. */
     VOTER,
     /** It leads, and the members are not changing. */
     LEADER,
-    /** It leads, but the directory went back in time. */
+    /** It leads, but refuses changes, because the directory went back in time. */
     REVERTED,
     /** It leads, but the group has no directory: the cluster is new, or all disks are. */
     EMPTY

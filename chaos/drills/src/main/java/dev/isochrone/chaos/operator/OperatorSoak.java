@@ -22,8 +22,10 @@ import java.util.TreeMap;
 
 /**
  * The random operator: a test that runs random administrative commands and faults on one cluster
- * while clients use it, and then checks the clients' data. It plays one round after another. The
- * {@link Planner} chooses the steps of a round, and {@link RoundRun} runs and checks them.
+ * while clients use it, and then checks the clients' data. It plays one round after another. A
+ * round has one main <b>story</b>, a sequence of commands and faults such as an upgrade, and side
+ * stories that overlap with it. The {@link Planner} chooses the steps of a round, and {@link
+ * RoundRun} runs and checks them.
  *
  * <p>A round that passes leaves the cluster healthy and without tables, so no round needs the
  * recorded operations of an earlier one. Not thread-safe.

@@ -38,8 +38,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs the cluster up from region A, into a temporary directory. A request counts as answered once
- * all tables can be restored to the moment at which it began.
+ * Backs the cluster up from the drill's first region, into a temporary directory. One request of
+ * this workload runs the backup for up to three rounds of a second. It counts as answered once all
+ * tables can be restored to the moment at which it began.
  */
 final class BackupWorkload implements WorkloadDefinition {
   private static final String NAME = "drill";

@@ -19,12 +19,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks rows with a home through any number of failovers and forgets ({@link Takeover}s), moves
- * and failbacks. {@link FailoverChecker} proves more, but only about a single failover.
+ * Checks the recorded operations on rows with a home, through any number of takeovers, moves and
+ * failbacks. A {@link Takeover} gives a region's rows to other regions without waiting for that
+ * region: it is a failover, or the command that forgets a lost region. Its preview <em>names</em>
+ * the writes that may be lost. {@link FailoverChecker} proves more, but only about a single
+ * failover.
  *
- * <p>A version is <em>doubtful</em> if a takeover's preview named it as possibly lost, or if it has
- * a conflict record: the heir may or may not have it. All reads of the history must be strong, and
- * no two writes may have the same value.
+ * <p>A version is <em>doubtful</em> if a takeover's preview named it, or if it has a conflict
+ * record: the heir may or may not have it. All reads of the history must be strong, and no two
+ * writes may have the same value.
  */
 public final class TakeoverChecker {
   private record RowVersion(String key, ObservedVersion version) {}
@@ -111,6 +114,10 @@ public final class TakeoverChecker {
         key + " has the value " + value + ", but no client wrote it, or its write was refused");
   }
 
+  /**
+   * Whether a write may have come after a version. That is always so if the write's own version is
+   * unknown.
+   */
   private static boolean maySupersede(Operation write, ObservedVersion version) {
     return write.writtenVersion().map(own -> own.compareTo(version) > 0).orElse(true);
   }
@@ -160,6 +167,9 @@ public final class TakeoverChecker {
    * certain}, for the {@link StrongReadChecker}. The others show a doubtful version, or an older
    * one than a client had seen before, and are judged here. Such a read is then dropped, and such a
    * write goes to {@code certain} with an unknown outcome.
+   *
+   * <p>A <em>floor</em> is a version that is not doubtful, with the operation by which a client
+   * learned it. Later operations must show at least this version.
    */
   private void separate(List<Operation> operations, List<Operation> certain, Findings findings) {
     List<Floor> floors = new ArrayList<>();

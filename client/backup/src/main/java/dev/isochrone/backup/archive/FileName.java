@@ -6,9 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a file of rows or of a catalog: {@code folder/id-index-writer}.
+ * The name of a file in a backup: {@code folder/id-index-writer}. The file has rows or a catalog.
+ * Rows belong to a <b>chain</b>, a full copy of a table followed by its later changes. A
+ * <b>catalog</b> is a copy of the cluster's definitions.
  *
- * @param id of the chain or catalog. A manifest has not used the ids above its last one
+ * @param id of the chain or catalog. The backup's manifest, which lists the files that count, has
+ * not used the ids above its last one
  * @param index the file's position in its chain; 0 for a catalog
  * @param writer the id of the backup's writer that created the file
  */

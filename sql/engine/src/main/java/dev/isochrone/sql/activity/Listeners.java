@@ -90,6 +90,7 @@ public final class Listeners {
     private final int database;
     private final Runnable onFirst;
     private final Queue<Queued> queue = new ArrayDeque<>();
+    /** For each channel, the time after which commits notify this session. */
     private Map<String, HlcTimestamp> channels = Map.of();
     private @Nullable Notification expected;
     private CountDownLatch arrival = new CountDownLatch(0);
@@ -113,7 +114,10 @@ public final class Listeners {
       }
     }
 
-    /** Returns a latch that opens when this notification arrives. */
+    /**
+     * Returns a latch that opens when this notification arrives. A commit waits on it for the
+     * session's own notification, which clients expect together with the commit's answer.
+     */
     public CountDownLatch expect(Notification own) {
       synchronized (Listeners.this) {
         expected = own;

@@ -43,6 +43,8 @@ public final class Assignments {
   public static RowExpression element(Resolver resolver, List<Type> types) {
     Binding binding = new Binding(resolver, List.of(), Set.of());
     List<ValueSlot> inputs = types.stream().map(type -> binding.slot(type, "value")).toList();
+    // The binder takes a subscript only as syntax. So the subscript is given as $1, and the scope
+    // resolves any name or parameter to the second input.
     ExprBinder exprs =
         new ExprBinder(binding, Scope.of(any -> Optional.of(inputs.get(1))), "assignments");
     Scalar replaced =

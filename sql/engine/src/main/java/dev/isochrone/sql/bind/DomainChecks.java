@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Enforces the domains of a type, also those of its elements and fields. It changes no value. */
+/**
+ * Enforces the domains of a type, also those of its elements and fields. A domain here is SQL's
+ * {@code CREATE DOMAIN}: a base type with checks. It changes no value.
+ */
 public final class DomainChecks implements Cast {
   private record Check(String name, RowExpression condition) {}
 
@@ -61,6 +64,7 @@ public final class DomainChecks implements Cast {
             : List.of();
   }
 
+  /** Turns the stored text of a domain's check into an expression over one input, {@code VALUE}. */
   public static RowExpression bind(Library library, Context context, Domain domain, String check) {
     return Expressions.over(
         library,
@@ -90,7 +94,7 @@ public final class DomainChecks implements Cast {
     }
   }
 
-  /** The printed text of a check, with another spelling of its value. */
+  /** The printed text of a check, with the given text in place of each mention of {@code VALUE}. */
   public static String respell(String check, String value) {
     return Mention.replace(
         check,

@@ -19,7 +19,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Binds calls with {@code OVER}. */
+/**
+ * Binds calls with {@code OVER}: checks their syntax tree, resolves its names and types, and makes
+ * a {@link WindowCall} of it.
+ */
 record WindowBinder(ExprBinder exprs) {
   private static final Window.Frame DEFAULT_FRAME =
       new Window.Frame(

@@ -20,6 +20,9 @@ import java.util.Objects;
 /**
  * The rows of {@code pg_type} and {@code pg_enum}. Lengths, alignments and kinds of storage are
  * those that PostgreSQL would show; Isochrone does not store values that way.
+ *
+ * <p>The letters are PostgreSQL's codes. Among the categories, {@code E} is an enum, {@code P} a
+ * pseudo-type, {@code X} the type unknown, {@code S} a string and {@code I} a network address.
  */
 final class TypeRows {
   /** The OIDs of the functions in {@code typinput}, by which drivers tell arrays and enums. */

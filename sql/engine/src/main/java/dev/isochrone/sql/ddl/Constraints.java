@@ -22,7 +22,10 @@ import dev.isochrone.sql.workspace.DomainLog;
 import java.util.List;
 import java.util.Set;
 
-/** Adds checks and foreign keys. */
+/**
+ * Adds checks and foreign keys in DDL. It also turns unique indexes into constraints, and changes
+ * the deferral of foreign keys.
+ */
 final class Constraints {
   private Constraints() {}
 
@@ -225,6 +228,11 @@ final class Constraints {
     }
   }
 
+  /**
+   * Checks a foreign key against residency. If the child table's rows lie in several residency
+   * domains, and may have other homes than their parents, the cluster must also be able to repeat
+   * DDL in each domain.
+   */
   private static void checkRegions(Edit edit, Reference reference) {
     Residencies.check(reference);
     if (!hasSameHome(reference) && Border.divides(reference.child().spec())) {

@@ -46,9 +46,10 @@ import org.jspecify.annotations.Nullable;
  * Takes back a {@code TRUNCATE}: inserts the rows that a table had at a moment, and lacks now. It
  * changes no present row, so it can be repeated after a failure.
  *
- * <p>A first pass only reads, and refuses rows that can't return. Rows then arrive in any order, so
- * foreign keys are not valid until a check at the end. A row with {@code home_of} goes to the
- * present home of its parent.
+ * <p>A first pass only reads, and refuses rows that can't return. The second pass inserts the rows
+ * in many small transactions, while the table stays open. Rows arrive in any order, so foreign keys
+ * are not valid until a check at the end. In a table with {@code home_of}, whose rows have the home
+ * of their parent row, a row goes to the present home of its parent.
  */
 public final class RowUndrop {
 
@@ -176,6 +177,10 @@ public final class RowUndrop {
     return lastValues;
   }
 
+  /**
+   * Passes the past rows on in batches. A global table stores each row once under every home, and
+   * only the first of these is passed on.
+   */
   private void forEachBatch(Consumer<List<Row>> action) {
     past.forEachBatch(batch ->
         action.accept(
@@ -278,7 +283,11 @@ public final class RowUndrop {
     }
   }
 
-  /** The stored keys under which another row can have the unique values of this one. */
+  /**
+   * The stored keys under which another row can have the unique values of this one. Usually that is
+   * just the row's own entry. But an index that includes the {@code home_of} column does not
+   * reserve its values in all homes, so there the entry is looked for under each home.
+   */
   private List<Key> entriesOf(Index index, @Nullable Object[] row) {
     return index
         .entry(row)
@@ -316,6 +325,9 @@ public final class RowUndrop {
     @Nullable Object valueAt(int position);
   }
 
+  /**
+   * Converts a past row to the table's present columns. The array's last element is the row's key.
+   */
   private @Nullable Object[] convert(Row stored, Added added) {
     @Nullable Object[] old = former.codec().decode(stored.key(), stored.document());
     @Nullable Object[] row = new Object[positions.size() + 1];

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No write may escape both the part and the snapshot. If the part is committed already, as with
  * {@code CREATE INDEX CONCURRENTLY}, writers obey it, and the table stays open. Otherwise the
- * transaction closes the table.
+ * transaction closes the table. The editor has no transaction if its edits take effect at once.
+ *
+ * <p>A <b>home key</b> is a foreign key that gives rows the homes of their parents. Its validation
+ * also moves the rows there.
  *
  * @param notNull if the part is the temporary check of {@code SET NOT NULL}, the column that
  * becomes {@code NOT NULL} in its place
@@ -80,10 +83,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   }
 
   /**
-   * Stops the writers that don't know a part, in case the change that added it has failed to. It
-   * raises the revision of the table, and of a foreign key's parent, in a change that commits by
-   * itself. A transaction that has used the tables can't do that. It makes the change itself, and
-   * so closes the tables.
+   * Stops the writers that don't know a part, in case the change that added the part has failed to
+   * stop them. It raises the revision of the table, and of a foreign key's parent, in a change that
+   * commits by itself. That is impossible if the session's transaction has used these tables. That
+   * transaction then makes the change itself, and so closes the tables.
    */
   static void fence(Editor editor, Table table, Part part) {
     List<Table> tables = new ArrayList<>(List.of(table));
@@ -251,6 +254,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     }
   }
 
+  /**
+   * Indexes the rows in two halves, with locks. A half that meets a conflict or is too large is
+   * halved again, up to {@code ATTEMPTS_MAX} levels deep.
+   */
   private void fillLocked(Editor editor, List<Key> keys, int attempt) {
     for (List<Key> half : Lists.partition(keys, (keys.size() + 1) / 2)) {
       try {

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An insert.
+ * Runs an {@code INSERT}: takes the rows from its source, fires the triggers, and writes the rows
+ * in batches.
  *
  * @param source its outputs are the slots of a whole row
  * @param isReadingTarget whether the statement also reads the table, so that the source must end
@@ -60,7 +61,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
         .flatMap(node -> node.scalars().stream());
   }
 
-  /** Whether it lists a few rows, and has no {@code ON CONFLICT}. */
+  /**
+   * Whether it lists a few rows, and has no {@code ON CONFLICT}. The writer can then take all its
+   * locks in one request.
+   */
   boolean isOneBatch() {
     Node given = source instanceof Project project ? project.input() : source;
     return onConflict.isEmpty()
@@ -68,6 +72,7 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
         && values.rows().size() <= FEW_ROWS_MAX;
   }
 
+  /** The command tag without its count. The 0 stands where PostgreSQL's tag has an OID. */
   @Override
   public String verb() {
     return "INSERT 0";
@@ -135,6 +140,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
             });
   }
 
+  /**
+   * Collects all rows before the first is written, and lifts the transaction's limits if they are
+   * too many.
+   */
   private RowSpool spool(Iterator<@Nullable Object[]> rows, Execution run) {
     RowSpool all = new RowSpool(run.memory());
     rows.forEachRemaining(all::add);

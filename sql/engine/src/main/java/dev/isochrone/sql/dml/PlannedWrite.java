@@ -54,6 +54,11 @@ record PlannedWrite(
     return false;
   }
 
+  /**
+   * Runs the statement. It first announces its scans, so that the transaction can choose a moment
+   * that suits all of them. If a trigger, default or check uses tables, the statement's own reads
+   * must not see what it writes, so it hides its writes from them.
+   */
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
     Execution run = new Execution(context, parameters, slotCount);

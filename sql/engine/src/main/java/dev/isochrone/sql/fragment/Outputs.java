@@ -13,12 +13,20 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a fragment returns for some rows: rows of its own, or an error. */
+/**
+ * Encodes and decodes the <b>output</b> of a fragment, a part of a query's plan that runs at the
+ * partitions. An output has the rows that the fragment has computed from some scanned rows, or an
+ * error. Its first byte tells which. An instance collects the rows of one output.
+ */
 public final class Outputs {
   private static final int ROWS = 0;
   private static final int ERROR = 1;
 
-  /** A {@link DeferredRow}, followed by the output for the rows before it. */
+  /**
+   * A {@link DeferredRow}, followed by the output for the rows before it. A partition defers a
+   * scanned row to the gateway if the fragment needs one of its large values, and the gateway then
+   * runs the fragment over that row.
+   */
   private static final int DEFERRED = 2;
 
   private final ByteWriter rows = new ByteWriter();
@@ -102,6 +110,10 @@ public final class Outputs {
     }
   }
 
+  /**
+   * Returns a reader at the output's number of rows. It skips a deferred row, and throws the error
+   * of an output that is one.
+   */
   private static ByteReader open(Bytes output) throws FormatException {
     ByteReader in = new ByteReader(output);
     int kind = in.u8();

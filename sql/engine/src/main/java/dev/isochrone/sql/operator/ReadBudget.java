@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * Limits an {@link OrderedRead}, which is only a bet. For {@code WHERE status = 'rare' ORDER BY id
- * LIMIT 10}, a read in the order of ids may pass most of the table. The budget tells it when the
- * fallback of its {@link Shortcut} has become cheaper.
+ * Limits an {@link OrderedRead}, which reads a table in the order of an index in the hope of
+ * finding the query's first rows early. That can fail: for {@code WHERE status = 'rare' ORDER BY id
+ * LIMIT 10}, a read in the order of ids may pass most of the table. The budget is <b>spent</b> when
+ * the <b>fallback</b> has become cheaper, which is the ordinary plan that needs no order. The
+ * {@link Shortcut} that has both plans then runs the fallback.
  *
  * <p>If the fallback may begin with lookups in other indexes, such as one on {@code status}, the
  * budget races them. After a <b>head start</b>, it reads one entry of each lookup for each row of
@@ -39,11 +41,17 @@ final class ReadBudget {
   private final TableScan rival;
   private final long wanted;
   private final Execution run;
+  /**
+   * The remaining entries of each lookup in the race. A lookup for an {@code OR} is a union of
+   * several index paths.
+   */
   private final List<Iterator<?>> lookups = new ArrayList<>();
+  /** The number of rows that cost as much as half a scan; computed when it is first needed. */
   private OptionalDouble rowsMax = OptionalDouble.empty();
   private long rows;
   private int headStart;
   private boolean isSpent;
+  /** Whether the ordered read may run to its end, whatever it costs. */
   private boolean isLifted;
 
   /** Whether a lookup could not be read in order, so that it only seems to have no entries. */
@@ -164,6 +172,8 @@ final class ReadBudget {
 
   /**
    * Lets the ordered read run to its end, unless it has given up already. Returns whether it will.
+   * The caller uses this when it has no memory left to note the rows that it has returned, which a
+   * fallback would have to leave out.
    */
   boolean lift() {
     isLifted = true;

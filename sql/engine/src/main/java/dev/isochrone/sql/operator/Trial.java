@@ -24,12 +24,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in one run whether a scan reads by an index, or scans the table. An instance tests one of
- * the scan's {@code TableScan.trials}: a single path, or a union of paths for an {@code OR}.
+ * Decides in one run of a plan whether a scan reads by an index, or scans the table. The planner
+ * leaves that open if it depends on parameters, as in {@code WHERE price > $1}. A <b>path</b> is an
+ * index with the values to look up there. An instance tests one of the scan's {@code
+ * TableScan.trials}: a single path, or a union of paths for an {@code OR}.
  *
  * <p>Through an index, each row costs a get, which pays only for a small part of the table. So a
  * trial reads its first rows, and wins if there are no more. Only otherwise does it ask the table's
- * sample how many rows match. The winner continues the read that it has begun.
+ * sample whether the trial is <b>narrow</b>, that is, matches few rows. The winner continues the
+ * read that it has begun.
  */
 final class Trial {
   private static final int FIRST_BYTES_MAX = 16 << 20;
@@ -39,6 +42,7 @@ final class Trial {
   private final Context context;
   private final TableReader reader;
   private final List<Lookup> lookups;
+  /** Whether the first rows were all that the trial finds. */
   private final boolean hasEnded;
 
   /** The path of the scan, if it may be narrower than this search of an inverted index. */
@@ -88,6 +92,9 @@ final class Trial {
     return longer.stream().filter(Trial::seemsNarrow).findFirst();
   }
 
+  /**
+   * The trial's rows. The first call continues the read that was begun, and later calls read anew.
+   */
   Iterator<@Nullable Object[]> rows() {
     Iterator<@Nullable Object[]> rows = begun == null ? read() : begun;
     begun = null;
@@ -99,8 +106,9 @@ final class Trial {
    * sample.
    *
    * <p>The range of an index wins if there is no sample, or if a scan would widen what the commit
-   * validates. An index of a multi-master table always wins, because its replicas scan by
-   * themselves if that is cheaper.
+   * validates. A path counts as a range if at least one end has a value, and its rows are not
+   * spread over all partitions. An index of a multi-master table always wins, because its replicas
+   * scan by themselves if that is cheaper.
    */
   private boolean seemsNarrow() {
     if (needsScan) {

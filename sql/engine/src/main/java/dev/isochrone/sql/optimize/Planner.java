@@ -49,12 +49,13 @@ import org.jspecify.annotations.Nullable;
  * PushDown}), and drop unread values ({@link Pruning}).
  *
  * <p>This class does the arranging. It orders joins, and moves each condition down to the first
- * node that can test it. There the condition becomes a lookup in an index, the key of a hash table,
- * or a filter.
+ * node that can test it. There the condition becomes a lookup in an index, the key of a hash table
+ * (a {@code Probe}), or a filter.
  *
- * <p>A node is <b>repeated</b> if it runs for each row of another node. It reads that row from its
- * <b>outer slots</b>. A condition of a join is simply one that reads outer slots, so joins and
- * correlated subqueries are planned alike.
+ * <p>A <b>slot</b> here is the place of one value in the current row, and is unrelated to the slots
+ * of partitions. A node is <b>repeated</b> if it runs for each row of another node. It reads that
+ * row from its <b>outer slots</b>. A condition of a join is simply one that reads outer slots, so
+ * joins and correlated subqueries are planned alike.
  */
 public final class Planner {
   /**
@@ -63,13 +64,17 @@ public final class Planner {
    */
   public static final String REWRITE = "isochrone.rewrite";
 
-  /** A condition moves through a projection only while it stays this small. */
+  /** A condition moves through a projection only while it has at most this many subexpressions. */
   static final int PARTS_MAX = 256;
 
   private final Context context;
   private final IndexChoice indexes;
   private final Estimates estimates;
   private final HomeInference homes;
+  /**
+   * The policies of row security for the statement's scans. A condition is "harmless" to them if it
+   * can neither fail nor have an effect.
+   */
   private final Restrictions restrictions;
 
   /** If present, joins begin with the table of this column, so that they keep its order. */
@@ -195,7 +200,8 @@ public final class Planner {
 
   /**
    * Like {@link #scanWithoutBranches}, for a table with policies of row security. The policies are
-   * tested before any condition that could tell of a hidden row.
+   * tested before any condition that could reveal a hidden row, as {@code 1 / salary > 0} could by
+   * its error.
    */
   private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = Cursors.concat(conditions, restrictions.of(scan));
@@ -233,9 +239,10 @@ public final class Planner {
   }
 
   /**
-   * Plans one branch of an {@code OR}. Conditions on the outer row alone are tested first. If a
-   * condition of the branch could raise an error, a {@link Fallback} adds a plan with the
-   * conditions as written.
+   * Plans one branch of an {@code OR}. Conditions on the outer row alone are tested first. The
+   * search computes its keys before it tests the other conditions, and so may raise an error that
+   * they would have prevented. So if a condition of the branch can fail, a {@link Fallback} adds a
+   * plan with the conditions as written, which takes over after such an error.
    */
   private Node branch(TableScan scan, List<Scalar> ofBranch, List<Scalar> asWritten) {
     List<Scalar> rest = new ArrayList<>(ofBranch);
@@ -255,6 +262,11 @@ public final class Planner {
         : new Join(Filter.of(Values.oneRow(), conditions), node, /* isOuter= */ false);
   }
 
+  /**
+   * Plans a scan with the best index for its conditions. A repeated scan that can find its rows by
+   * key gets two ways: a {@code KeyLookup} looks up the partners of each outer row, and switches to
+   * a hash table once its lookups have cost as much as reading the whole table.
+   */
   private Node scanWithoutBranches(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     if (!restrictions.of(scan).isEmpty()) {
       return restricted(scan, conditions, isRepeated);
@@ -376,7 +388,9 @@ public final class Planner {
   }
 
   /**
-   * Filters a node. If it would give the same rows again and again, it keeps them in a hash table.
+   * Filters a node. A repeated node that reads no outer slot would give the same rows for each
+   * outer row. So these rows are kept in a hash table, whose keys come from the equalities among
+   * the conditions.
    */
   private static Node leaf(Node node, List<Scalar> conditions, boolean isRepeated) {
     if (!isRepeated || !node.outerSlots().isEmpty()) {

@@ -43,9 +43,16 @@ public final class FunctionRunner implements Functions {
   private final Library library;
   private final Context context;
   private final Host host;
+  /**
+   * The statements that wait for the functions which they have called. It keeps a function's DDL
+   * away from their tables, and keeps functions from taking values out of a residency domain.
+   */
   private final Callers callers;
   private final Conversions conversions;
-  /** By the OIDs of tables, how many statements of volatile functions have named them. */
+  /**
+   * By the OIDs of tables, how many statements of volatile functions have named them. A write that
+   * sees this count rise writes its rows one by one, so that such a function sees the earlier ones.
+   */
   private final Map<Integer, Long> uses = new HashMap<>();
 
   /** The memory of all variables. It lasts until the outermost function returns. */
@@ -172,6 +179,13 @@ public final class FunctionRunner implements Functions {
         });
   }
 
+  /**
+   * Runs the body of a function in a new frame, with the function's settings and role. The two
+   * flags serve the checks of residency.
+   *
+   * @param passesRows whether the arguments may come from the caller's tables
+   * @param usesResult whether the caller gets values back
+   */
   private @Nullable Object invoke(
       UserFunction function,
       CallSite site,
@@ -254,6 +268,10 @@ public final class FunctionRunner implements Functions {
         : work.get();
   }
 
+  /**
+   * Runs work whose errors a handler may catch. If it fails so, this undoes it and returns the
+   * error.
+   */
   Optional<SqlException> tryWork(Runnable work) {
     return host.tryWork(isVolatile, work);
   }

@@ -15,13 +15,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between a trigger's call and the variables of its function, which lack hidden columns.
+ * Translates between a trigger's call and the variables of its function, such as {@code NEW},
+ * {@code OLD} and {@code TG_OP}. The rows in these variables lack the hidden column in which a
+ * table with a locality can keep a row's home.
  */
 final class TriggerVariables {
   private static final Type TEXTS = Types.TEXT.array();
 
   private final TriggerCall call;
   private final Type rowType;
+  /** For each field of {@code NEW} and {@code OLD}, its position in the table's row. */
   private final List<Integer> positions;
 
   TriggerVariables(TriggerCall call, Schema schema) {

@@ -43,21 +43,23 @@ import org.jspecify.annotations.Nullable;
  * document  {unique_row}, if row is empty; {covered}, if the index has included columns
  * </pre>
  *
- * <p>The <b>home rule</b> of a table says which columns choose a row's home. The key ends with the
- * key of the indexed row, unless the values must be unique. Then equal values get the same key, and
- * the document names the row.
+ * <p>The <b>home rule</b> of a table says which columns choose a row's home. An entry's key ends
+ * with the key of the indexed row, unless the values must be unique. Then equal values get the same
+ * key, and the document names the row. The "keys" of an index, in contrast, are its indexed columns
+ * and expressions.
  *
  * <p>The bucket is a hash of the first value outside the home rule. So equal values are in one
  * partition, and a range needs {@value #BUCKETS} scans. If that value is null, the row's key
  * decides the bucket.
  *
- * <p>With a {@link Locality}, each key begins with a home instead. The instance methods leave that
- * to their callers.
+ * <p>With a {@link Locality}, each entry's key begins with a home instead. The instance methods
+ * leave that to their callers.
  *
  * <p>With residency by home, an index that lacks the columns of its table's rule has one home in
- * each domain. Its keys begin with the name of the domain.
+ * each domain. The keys of its entries begin with the name of the domain.
  *
- * <p>In the first format, all keys ascend, and rows whose first value is null have no entry.
+ * <p>An index may still have the <b>first format</b>. In that format, all indexed columns ascend,
+ * and rows whose first value is null have no entry.
  */
 public final class EntryCodec {
   public static final int BUCKETS = 16;
@@ -97,7 +99,9 @@ public final class EntryCodec {
   private final Space space;
   private final IndexValues encoding;
   private final boolean isUnique;
+  /** Whether nulls count as equal for uniqueness, as with {@code NULLS NOT DISTINCT}. */
   private final boolean areNullsEqual;
+  /** Whether rows whose first value is null have entries; false in the first format. */
   private final boolean hasLeadingNulls;
 
   /** The positions in the index of the columns of the home rule. */
@@ -171,6 +175,10 @@ public final class EntryCodec {
     return domain.isPresent();
   }
 
+  /**
+   * The number of leading columns whose values a lookup needs, so that it has all columns of the
+   * home rule.
+   */
   int prefixMin() {
     return homes.stream().mapToInt(position -> position + 1).max().orElse(0);
   }

@@ -18,11 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the values of an index's keys as bytes that sort in the order of the index. Each value
- * begins with a mark, which puts nulls first or last. The bytes of a descending key are inverted.
+ * Encodes the values of an index's keys, its indexed columns and expressions, as bytes that sort in
+ * the order of the index. Each value begins with a mark, which puts nulls first or last. The bytes
+ * of a descending key are inverted.
  */
 record IndexValues(Supplier<List<Index.KeyPart>> keys) {
-  // Each value begins with one of the first three marks.
+  // Each value begins with one of the first three marks. ABOVE_ALL occurs only in the bounds of
+  // ranges, where it sorts after everything that can follow the bytes before it.
   private static final int NULL_FIRST = 0;
   private static final int VALUE = 1;
   private static final int NULL_LAST = 2;

@@ -3,8 +3,9 @@ package dev.isochrone.sql.schema;
 import java.util.UUID;
 
 /**
- * Divides ids among the homes of a table. An id's home is its arbiter, and a regional sequence
- * gives each region the ids of its own home.
+ * Divides ids among the homes of a table with a locality. The home that an id gets here is its
+ * arbiter, the region that decides whether the id is still free. A regional sequence gives each
+ * region only the ids for which that region is the arbiter itself.
  *
  * <p>Integers go to the homes in turn, in <b>stripes</b> of {@value #WIDTH}. With two homes, the
  * first has 0 to 1023, the second 1024 to 2047, and so on. Stored claims depend on these functions,

@@ -50,11 +50,16 @@ final class CopyIn {
   private List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
   private long rows;
+  /**
+   * The rows that a {@code BEFORE} trigger has rejected. They count only for the line numbers in
+   * errors.
+   */
   private long skipped;
 
   /**
-   * The first batches, which are held back until it is known whether the {@code COPY} is so large
-   * that it closes the table. In a closed table they need no locks.
+   * The first batches, which are held back until it is known whether the {@code COPY} makes the
+   * transaction large. A large transaction can close the table to other writers, and the rows then
+   * need no locks. Null if nothing is held back.
    */
   private @Nullable RowSpool ahead;
 
@@ -149,8 +154,9 @@ final class CopyIn {
 
   /**
    * Inserts the batch, or holds it back in {@code ahead}. Holding back can begin only with the
-   * first batch. It ends when the rows exceed the limits of an ordinary transaction, which are then
-   * lifted, or when they have too many bytes.
+   * first batch, and not if the rows must be written one by one ("stepwise") so that triggers or
+   * functions see the earlier ones. It ends when the rows exceed the limits of an ordinary
+   * transaction, which are then lifted, or when they have too many bytes.
    */
   private void onBatchFull() {
     OptionalLong room = context.transaction().table(table.spec()).rowsLeft();

@@ -9,15 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The portals and cursors of a session. The unnamed portal has the name "". */
+/**
+ * The portals and cursors of a session. A portal is a statement with its parameters, from which a
+ * client takes rows. The unnamed portal has the name "".
+ *
+ * <p>A started portal is <b>attached</b>: it computes rows on demand, and needs its transaction's
+ * snapshot. To <b>drain</b> it is to read its remaining rows ahead, which ends that need.
+ */
 final class Portals {
   static final int COUNT_MAX = 1_000;
 
   /**
    * An open portal.
    *
-   * @param mark the transaction's {@link TransactionBlocks#mark} when the portal was opened. It
-   * tells which rollbacks close the portal
+   * @param mark the transaction's {@link TransactionBlocks#mark} when the portal was opened, a
+   * counter that rises with each transaction and savepoint. It tells which rollbacks close the
+   * portal
    * @param isHeld whether it outlives a commit
    * @param bytes the size of its name, text and parameters
    */
@@ -49,6 +56,8 @@ final class Portals {
   void settle(Budget budget) {
     long before = keptBytes;
     recount();
+    // The budget reserves what the session keeps now, which includes keptBytes. So nothing more is
+    // asked for: 0.
     if (keptBytes > before && !budget.tryKeep(0)) {
       drain();
       recount();
@@ -100,10 +109,15 @@ final class Portals {
     Optional.ofNullable(byName.remove(name)).ifPresent(open -> open.portal().close());
   }
 
+  /** Closes the portals that were opened at this mark or later. */
   void closeSince(long mark) {
     closeIf(open -> open.mark() >= mark);
   }
 
+  /**
+   * Makes the started portals of this mark or later fail, and frees their memory, because the
+   * transaction has failed. They stay here until a rollback closes them.
+   */
   void abandonSince(long mark) {
     byName.values().stream()
         .filter(open -> open.mark() >= mark)
@@ -145,7 +159,10 @@ final class Portals {
     }
   }
 
-  /** Drains only the portals that may lock rows. */
+  /**
+   * Drains only the portals that may lock rows, before a savepoint. A rollback to it must not free
+   * the locks of rows that a cursor has yet to return.
+   */
   void drainLocking() {
     byName.values().stream()
         .map(Open::portal)

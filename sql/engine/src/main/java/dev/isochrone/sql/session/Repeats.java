@@ -80,6 +80,10 @@ final class Repeats {
     return now() - outageNanos.getAsLong() < OUTAGE_MAX.toNanos();
   }
 
+  /**
+   * Counts a repetition. The request starts again at its first statement, so this notes the
+   * position of the failed statement and the time that it has left.
+   */
   void beginNextRun() {
     count++;
     failed = completed;

@@ -65,16 +65,23 @@ public final class Session implements AutoCloseable {
   private final PreparedStatements statements;
   private final SharedPlans plans;
   private final Runner runner;
+  /** Counts which queries and writes have needed no other region. */
   private final LocalStatements localStatements;
 
   /** Whether a rollback would undo all that this request has done. */
   private boolean isRepeatable;
 
   private Repeats repeats;
-  /** The state of the session's locks at the start of the request, to which a repeat returns. */
+  /**
+   * The state of the session's locks at the start of the request. A repetition of the request
+   * returns to it.
+   */
   private long lockMark;
 
-  /** The version of the tables from which the budget last read its limits. */
+  /**
+   * The version of the tables from which the session's budget last read its limits. Roles and
+   * databases, which have these limits, are stored as tables.
+   */
   private @Nullable StoredTables limitedBy;
 
   /**
@@ -562,6 +569,11 @@ public final class Session implements AutoCloseable {
     };
   }
 
+  /**
+   * Publishes the session's state to other threads.
+   *
+   * @param shape the statement's text, with a parameter in the place of each constant
+   */
   private void report(String state, Optional<Instant> statementStart, String shape) {
     context
         .activity()
@@ -582,7 +594,9 @@ public final class Session implements AutoCloseable {
     settings.report(consumer);
   }
 
-  /** Makes the running request fail. A reason other than 57014 also fails all later ones. */
+  /**
+   * Makes the running request fail. A reason other than a cancel (57014) also fails all later ones.
+   */
   public void interrupt(SqlException reason) {
     context.interrupt(reason);
   }

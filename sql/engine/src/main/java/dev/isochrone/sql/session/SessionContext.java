@@ -63,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  * cancellation.
  *
  * <p>Work without a client's session uses this class, too, for example a statement that another
- * node has forwarded. Such a context has no {@code Runner}. Only {@link #interrupt} may come from
- * another thread.
+ * node has forwarded. Such a context has no {@code Runner}, the part of a session that runs its
+ * statements. Only {@link #interrupt} may come from another thread.
  */
 class SessionContext implements Context {
 
@@ -80,6 +80,7 @@ class SessionContext implements Context {
   /** The result of {@code currval}, by the OIDs of sequences. */
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final Multiset<Integer> sequenceUses = HashMultiset.create();
+  /** The cancel or termination that the next check throws; null if there is none. */
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
 
   private final Budget budget;
@@ -115,6 +116,7 @@ class SessionContext implements Context {
   private long clockUses;
   private Instant statementStart;
   private Instant transactionStart;
+  /** When the running statement times out, by the ticker; empty if it has no timeout. */
   private OptionalLong deadlineNanos = OptionalLong.empty();
   private OptionalLong failedCommitNanos = OptionalLong.empty();
 
@@ -199,7 +201,10 @@ class SessionContext implements Context {
     return runner;
   }
 
-  /** Some of the commands that functions have run in the latest statement, for its footprint. */
+  /**
+   * Some of the commands that functions have run in the latest statement. They count for its
+   * footprint, the record of how it finds and writes rows.
+   */
   Set<Command> nestedCommands() {
     return nestedCommands;
   }
@@ -275,7 +280,10 @@ class SessionContext implements Context {
     }
   }
 
-  /** Whether a handler of PL/pgSQL may see an error. */
+  /**
+   * Whether a handler of PL/pgSQL may see an error. The context of a forwarded statement overrides
+   * this, because errors that may come from running on another node must send the statement back.
+   */
   boolean mayCatch(SqlException error) {
     return true;
   }
@@ -298,7 +306,7 @@ class SessionContext implements Context {
     isAlone = isOnlyStatement;
   }
 
-  /** See {@link TransactionBlocks#isAlone}. False without a session. */
+  /** Whether the running statement is its transaction's only one. False without a session. */
   boolean isAlone() {
     return isAlone;
   }
@@ -584,7 +592,10 @@ class SessionContext implements Context {
         : Optional.empty();
   }
 
-  /** How often the session has asked for a sample. */
+  /**
+   * How often the session has asked for a sample of a table's rows. If planning raises this count,
+   * the plan depends on a sample, and expires.
+   */
   long sampleUses() {
     return sampleUses;
   }

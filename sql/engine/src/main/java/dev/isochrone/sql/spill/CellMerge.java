@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges sorted iterators of cells with a tournament tree. That needs half the comparisons of a
- * heap, which matters with a hundred sources.
+ * heap, which matters with a hundred sources. A cell is one write of a transaction, and cells are
+ * ordered by key and then from new to old.
  */
 final class CellMerge extends AbstractIterator<Cell> {
   private final List<Iterator<Cell>> sources;

@@ -9,11 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A table in a {@link StoreTransaction}: its rows, and what only the store can do with them. */
+/**
+ * A table in a {@link StoreTransaction}: its rows, and what only the store can do with them. One
+ * such thing is to run a <b>fragment</b>, a part of a query's plan, at the partitions that have the
+ * rows.
+ */
 public interface StoreTable extends TableRows {
   /**
    * Looks for an entry of one of the table's unique indexes without a request to another node. The
-   * entry may be outdated.
+   * entry may be outdated, so the caller must check that the row which it names has the value. If
+   * so, the caller saves reading the entry from its leader.
+   *
+   * @param entries the table that stores the index
    */
   Optional<Row> guessEntry(TableSpec entries, Key key);
 
@@ -38,12 +45,17 @@ public interface StoreTable extends TableRows {
   /** Locks rows of a transactional table. Returns the keys whose newest version is no erasure. */
   List<Key> lockUnerased(List<Key> keys);
 
-  /** Notes that an update has given rows other keys than these. */
+  /**
+   * Notes that an update has changed the primary keys of rows. The commit marks the writes to the
+   * former keys, so that the next transaction that locks such a key learns that the row has moved.
+   */
   void onKeysChanged(List<Key> former);
 
   /**
-   * Prepares the search for the children of rows that the transaction has locked and removed. Reads
-   * with the returned guard find all children, and the commit fails if a further child has arrived.
+   * Prepares the search for the children of rows that the transaction has locked and removed. A
+   * child is a row that refers to one of them by a foreign key. The returned guard is an argument
+   * for reads: reads with it find all children, and the commit fails if a further child has
+   * arrived.
    *
    * @param hasOrphans the commit calls it if it can't rule out a further child. It searches again
    * with the given guard, and returns whether it has found one

@@ -48,11 +48,15 @@ import org.jspecify.annotations.Nullable;
  * <p>For indexes, a first pass sums up the entries that the rows should have and those that are
  * stored, by groups of keys ({@code EntrySums}). Only if a group differs, further passes look up
  * its entries one by one, to find the missing and the surplus ones.
+ *
+ * <p>A global table stores each row once under every home. This class calls these rows
+ * <b>replicas</b>; they are unrelated to the replicas of a partition.
  */
 public final class Verification {
   /** Bounds the entries whose rows are in memory at once. */
   private static final int ENTRIES_MAX = 500;
 
+  /** The number of expected entries that are looked up at once. */
   private static final int WANTED_MAX = 4_000;
 
   private final Context context;
@@ -110,6 +114,10 @@ public final class Verification {
     }
   }
 
+  /**
+   * Reports <b>orphans</b>, the rows without a parent. If a key ties rows to the homes of their
+   * parents, it also reports <b>strays</b>, the rows whose parent is in another home.
+   */
   private void checkForeignKeys() {
     TableReader reader = new TableReader(transaction, context);
     Map<Reference, KnownParents> parents = new LinkedHashMap<>();
@@ -290,7 +298,10 @@ public final class Verification {
     return transaction.table(stored).scan(RowScan.ALL.toEnd(), Guard.NONE);
   }
 
-  /** Empty if a chunk is missing. */
+  /**
+   * Decodes a row with its large values, which are stored in further rows, its chunks. Empty if a
+   * chunk is missing.
+   */
   private Optional<@Nullable Object[]> decode(Row stored) {
     context.checkCancelled();
     return new ChunkReader(transaction, table.spec(), Guard.NONE)

@@ -29,17 +29,20 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a materialized view's hidden table.
+ * Reads and encodes the rows of a materialized view's hidden table. That table keeps the running
+ * state of the view's aggregates, such as the sum and count behind an average.
  *
- * <p>The row with the id zero is the {@link Progress}. Each other row is a group, with a state for
- * each aggregate and then its number of rows. A count is an integer; a sum or average is null, or a
- * record of sum and count.
+ * <p>The row with the id zero is the {@link Progress}: the moment that the view has reached. Each
+ * other row is a group of the view's query, with a state for each aggregate and then its number of
+ * rows. A count is an integer; a sum or average is null, or a record of sum and count. All values
+ * of a row are encoded into one binary field.
  */
 public final class StateRows {
   private static final String FIELD = "sql_state";
 
   private StateRows() {}
 
+  /** Defines the hidden table. Its key is one UUID, the id of the row. */
   public static TableSpec newSpec(
       int id, TableName name, TableSpec.Placement placement, TableAttributes attributes) {
 

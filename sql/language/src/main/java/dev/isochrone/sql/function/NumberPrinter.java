@@ -55,6 +55,7 @@ final class NumberPrinter {
     }
     double number = value.doubleValue();
     int digits = value instanceof Float ? 6 : 15;
+    // A float4 has 6 reliable digits, and a float8 has 15. The negated test also refuses NaN.
     if (!(Math.max(1, Math.rint(Math.abs(number))) < Math.pow(10, digits - scale))) {
       throw SqlException.notSupported("to_char with more digits than a floating-point number has");
     }

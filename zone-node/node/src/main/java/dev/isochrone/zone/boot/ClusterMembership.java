@@ -426,6 +426,7 @@ public final class ClusterMembership implements AutoCloseable {
       Refusal explained = DiskRefusal.withAdvice(report.node().id(), refusal);
       LOG.error("{}", explained.message());
       RefusedException exception = explained.asException();
+      // Fail the future that the start still waits for. If both are complete, the node runs.
       if (!acceptance.completeExceptionally(exception)
           && !firstDirectory.completeExceptionally(exception)) {
         onFailure.accept(exception); // The node is already running, although it must not.

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param warn disk usage from which on a warning is logged
  * @param refuse disk usage from which on writes are refused
  * @param resume disk usage below which writes are accepted again
- * @param outbox the changes that each partition keeps for a region that is away
- * @param outboxAge the age of the oldest of them
+ * @param outbox the maximum size of the changes that each partition keeps for a region that is away
+ * @param outboxAge the maximum age of the oldest of them. Past either limit, the partition drops
+ * the changes, and the region gets a copy of all rows when it returns
  */
 public record Disk(
     @Nullable Percentage warn,

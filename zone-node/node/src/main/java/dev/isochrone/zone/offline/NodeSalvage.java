@@ -31,6 +31,7 @@ public record NodeSalvage(DataDirectory data, SortedMap<Integer, StoreSalvage> s
    * The rows that a table loses in a partition.
    *
    * @param table its name, or its id if the node has stored no name
+   * @param replaysAfter the next start applies the log after this time again, without the lost rows
    */
   public record Loss(int partition, String table, long rows, HlcTimestamp replaysAfter) {}
 

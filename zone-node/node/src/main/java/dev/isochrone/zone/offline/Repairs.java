@@ -43,8 +43,11 @@ public record Repairs(DataDirectory data) {
   }
 
   /**
-   * Calls {@link OfflineLog#acceptDamage} for all logs; also for those of a controller.
+   * Records the operator's consent that members whose damaged Raft logs were cut short may help to
+   * elect a leader. Acknowledged entries that no member has any more are then lost. It calls {@link
+   * OfflineLog#acceptDamage} for all logs; also for those of a controller.
    *
+   * @param without the nodes that never return, and whose logs don't count
    * @return the groups whose logs were cut
    */
   public List<GroupId> acceptDamage(List<NodeId> without) throws IOException {

@@ -28,6 +28,12 @@ final class DiskGets {
           "this replica can't read its store; ask another",
           Duration.ofMillis(100));
 
+  /**
+   * A get that has yet to read its row.
+   *
+   * @param index its position in the batch, under which the callback gets its result
+   * @param serve reads the row and passes the result on
+   */
   private record Get(int index, Runnable serve) {}
 
   private final Executor disk;
@@ -41,6 +47,7 @@ final class DiskGets {
     this.callback = callback;
   }
 
+  /** Notes a get that {@code start} will run. */
   void add(int index, Runnable serve) {
     gets.add(new Get(index, serve));
   }

@@ -50,9 +50,13 @@ import java.util.function.Supplier;
  * group, and the log has the number of its first partition.
  *
  * <p>A log opens in three steps: {@code beginOpening} lists its partitions, each replica adds
- * itself through its {@code factory}, and {@code start} joins the group once all are open. During a
- * division, the directory may already name another log for a partition, so {@code logOf} goes by
- * the node's {@link LogNotes}.
+ * itself through its {@code factory}, and {@code start} joins the group once all are open.
+ *
+ * <p>A <b>division</b> gives some partitions of a shared log a log of their own: they <b>leave</b>
+ * the former log at a position, and then <b>follow</b> the next one. Each node divides at its own
+ * time, and the directory may already name the next log. So {@code logOf} goes by the {@link
+ * LogNotes} on this node's disk. A <b>forked</b> partition is the child of a split, and gets its
+ * first state from its parent.
  *
  * <p>Used by one thread.
  */
@@ -245,6 +249,10 @@ final class PartitionLogs {
     }
   }
 
+  /**
+   * Whether this disk has a log of the partition alone. Without a note about the partition, it
+   * checks whether the disk has Raft votes for such a log.
+   */
   private boolean hasOwnLog(PartitionEntry partition) {
     int id = partition.id();
     return notes()
@@ -329,6 +337,10 @@ final class PartitionLogs {
     return subject(first(log), partition);
   }
 
+  /**
+   * Joins the Raft group of the partition's log. If the log on disk is damaged or lost, it repairs
+   * the log and tries once more.
+   */
   private <P extends Proposal> Group<P> join(
       PartitionEntry partition, ReplicatedStateMachine<P> state, StateTransfer states)
       throws IOException {

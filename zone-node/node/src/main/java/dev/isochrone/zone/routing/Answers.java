@@ -53,7 +53,10 @@ public record Answers(
         request.id());
   }
 
-  /** The answer that opens a session; refused while the clock is stalled. */
+  /**
+   * The answer that opens a session; refused while the clock is stalled. A session's id is never 0.
+   * A session has no home, so the header names the serving region with the epoch 0.
+   */
   public Outcome<OpenedSession> openSession(RequestHeader request, LongSupplier sessionIds) {
     TickResult tick = clock.tick();
     if (tick instanceof TickResult.Stalled stalled) {

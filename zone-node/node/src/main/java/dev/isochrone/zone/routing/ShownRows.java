@@ -17,7 +17,9 @@ import java.util.function.Function;
 
 /**
  * Translates the rows that one request reads from their stored fields to the SQL columns of their
- * table, by the table's newest definition. It leaves siblings as they are.
+ * table, by the table's newest definition. The two can differ, because SQL renames, drops and adds
+ * columns without rewriting rows. A {@code ColumnView} does the translation for one table. Siblings
+ * stay as they are.
  *
  * @param before the directory before the rows were read
  * @param table finds the table in a directory as the request does
@@ -84,7 +86,7 @@ public record ShownRows(
                 row.moment()));
   }
 
-  /** Leaves out the chunks of large values. */
+  /** Leaves out the chunks, the extra rows in which large values are stored. */
   public <T> List<T> withoutChunks(List<T> rows, Function<T, Key> key) {
     return table
         .apply(before)

@@ -63,7 +63,10 @@ public final class RowCursor {
   private final Source source;
   private final ReadTime time;
   private final RowHistory.Reader history;
-  /** Reads the rows of a hidden patch as of the patch's start. */
+  /**
+   * Reads a row as it was before a staged commit began to write its patch. A read needs that if it
+   * must not see that patch, because the patch appears only later, all at once.
+   */
   private final RowHistory.Reader beforePatch;
   private final Filter filter;
 
@@ -74,7 +77,9 @@ public final class RowCursor {
   private final boolean isPastOfCopy;
 
   private final PeekingIterator<KeyedRow> stored;
+  /** Sums up the tombstones in the ranges that {@code stored} has skipped. */
   private final Supplier<Tombstones> skipped;
+  /** Sums up the tombstones for which {@code row} has returned null. */
   private Tombstones hidden = Tombstones.NONE;
   private @Nullable StoredKey last;
 
@@ -134,8 +139,9 @@ public final class RowCursor {
 
   /**
    * A summary of the deletions on which the answers of {@link #hasKey} and {@link #row} have
-   * depended so far. It may include other deletions of the table, but none after the time of the
-   * read.
+   * depended so far. A reader does not get their tombstones, and this tells it which versions it
+   * has seen all the same. It may include other deletions of the table, but none after the time of
+   * the read.
    */
   public Tombstones passed() {
     return hidden.plus(skipped.get());

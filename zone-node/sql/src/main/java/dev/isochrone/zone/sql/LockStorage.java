@@ -18,9 +18,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Copies the row locks of a transaction from memory into a staged commit. */
+/**
+ * Copies the row locks of a large transaction from memory into the hidden tables of its staged
+ * commit. The number of locks then has no limit, and the locked tables can stay open to other
+ * writers.
+ */
 record LockStorage(StoreContext context, StagedCommit commit, Transaction transaction) {
 
+  /**
+   * Stores the transaction's locks. A lock has no key if its row's own key leaves no room for one,
+   * and the commit then closes that table instead.
+   */
   void storeAll() {
     Routes routes = new Routes(context.directory());
     Map<Integer, List<Optional<Key>>> byId = new TreeMap<>();
@@ -41,9 +49,12 @@ record LockStorage(StoreContext context, StagedCommit commit, Transaction transa
   }
 
   /**
-   * Call it when the transaction removes parents, whose locks are stored. If the commit closes the
-   * parents' table, it then also closes that of the children. All parents are of one table, so the
-   * first one stands for all.
+   * Keeps other transactions from adding a child to a parent row that this transaction removes.
+   * Call it when the transaction removes parents, whose locks are stored.
+   *
+   * <p>A stored lock gives that protection, but a closed table does not. So if the commit closes
+   * the parents' table, it then also closes that of the children. All parents are of one table, so
+   * the first one stands for all.
    */
   void protect(List<PlacedKey> parents, TableSpec children) {
     parents.stream().limit(1).forEach(parent -> commit.closeWith(parent.table(), children));

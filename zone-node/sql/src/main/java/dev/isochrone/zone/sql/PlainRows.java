@@ -72,13 +72,17 @@ import java.util.stream.Stream;
  * clients of gRPC send outside transactions. It uses them to read copies, for a single strong get,
  * and for tables that are not transactional. Not thread-safe.
  *
- * <p>Those tables have no locks. So their rows are collected for a single write at the commit,
- * whose conditions are the versions that were read.
+ * <p>Tables that are not transactional have no locks. So their rows are collected for a single
+ * write at the commit, whose conditions are the versions that were read.
  */
 final class PlainRows {
   /** The gets that are under way at once. */
   private static final int GETS_MAX = 256;
 
+  /**
+   * The refusals of a read that depends on the home. If that home is away, the error names it
+   * instead.
+   */
   private static final Set<RefusalCode> WAITS_FOR_HOME =
       Set.of(RefusalCode.STALE, RefusalCode.NOT_CAUGHT_UP, RefusalCode.HOME_UNREACHABLE);
 
@@ -87,13 +91,17 @@ final class PlainRows {
   private final AtomicReference<SessionToken> seen;
   private final Map<Key, Condition> conditions = new HashMap<>();
   private final Map<Key, RowWrite> writes = new LinkedHashMap<>();
+  /** The only table that the transaction writes with plain requests; empty if there is none yet. */
   private Optional<TableSpec> written = Optional.empty();
 
   /** The moment of all reads of the past, once one has chosen it. */
   private Optional<HlcTimestamp> moment = Optional.empty();
 
+  /** Collects the figures for {@code EXPLAIN ANALYZE}; empty if none are wanted. */
   private Optional<Traffic> traffic = Optional.empty();
+  /** How often the transaction has waited for another region. A batch of gets counts once. */
   private int roundTrips;
+  /** Gets the table id and the bytes of each page of a scan. */
   private ObjLongConsumer<Integer> pageCounter = (table, bytes) -> {};
 
   /** Reads of copies include the connection's writes, which {@code seen} collects. */
@@ -126,7 +134,10 @@ final class PlainRows {
         .at();
   }
 
-  /** The first rows of the local copy, without those that have siblings. */
+  /**
+   * The first rows of the local copy, without those that have siblings. Rows are stored by slot, so
+   * the slot at which the page ends tells which share of the table these rows are.
+   */
   Store.FirstRows sample(TableSpec table, int rowsMax) {
     var request =
         new ScanRequest(
@@ -331,6 +342,13 @@ final class PlainRows {
         .iterator();
   }
 
+  /**
+   * Chooses the level of a scan, and returns the source of its pages. If the default level is
+   * eventual and the connection has written, the scan reads at the level {@code SESSION}, which
+   * includes these writes.
+   *
+   * @param complete adds a filter or an order to each request
+   */
   private PagedRows.Source pages(
       TableSpec table,
       ScanRange range,
@@ -439,8 +457,12 @@ final class PlainRows {
 
   /**
    * The level for a read, so that all reads of the transaction show one moment. The first read of a
-   * snapshot or with bounded staleness chooses it: the copy's safe time, or the present if that is
-   * too stale. Eventual reads take a moment only if {@link LocalCopies} has chosen one.
+   * snapshot or with bounded staleness chooses the moment: the copy's safe time, or the present if
+   * that is too stale. Eventual reads take a moment only if {@link LocalCopies} has chosen one, so
+   * that rows and their index entries agree. A table that has no past on which all regions agree
+   * keeps its level of bounded staleness.
+   *
+   * @param snapshot finds the copy's safe time
    */
   private ReadLevel atOneMoment(TableSpec table, ReadLevel level, Supplier<HlcTimestamp> snapshot) {
     boolean isBounded = level.stalenessMax().isPresent() && Moments.check(table).isEmpty();

@@ -59,6 +59,10 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
             : user);
   }
 
+  /**
+   * Asks the client for a SCRAM proof, a password or a token. A wrong proof or password throws
+   * here. A token is only handed to the caller, and {@code admit} then refuses it if it is invalid.
+   */
   private void ask(Caller caller, String user, Optional<SSLSession> tls, Prompt client) {
     PasswordKey key = ScramExchange.keyOf(access.policy(), user);
     if (usesScram && key.scram().isPresent() && !user.equals(TOKEN_USER)) {

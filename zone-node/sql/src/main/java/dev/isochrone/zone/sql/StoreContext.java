@@ -157,7 +157,11 @@ public record StoreContext(
             .orElseGet(TreeSet::new);
   }
 
-  /** Refuses DDL that would block the writers of a table, only to fail for a home that is away. */
+  /**
+   * Refuses DDL that would block the writers of a table, only to fail for a home that is away.
+   * Regions that "count" are those for which such work waits; one that is failed over does not
+   * count.
+   */
   void requirePresent(TableSpec table, Collection<Region> homes, Waiter waiter) {
     Waiter.Attempt<Boolean> look =
         deadline ->
@@ -171,7 +175,10 @@ public record StoreContext(
     var _ = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
   }
 
-  /** Finds one of these regions that is so far away or behind that another one's fences skip it. */
+  /**
+   * Finds one of these regions that is so far away or behind that another one's fences skip it,
+   * that is, end without waiting for it.
+   */
   Optional<Region> findBehind(Collection<Region> regions) {
     HomeVersions versions = directory().overrides().versions();
     List<Region> counted = regions.stream().filter(versions::counts).toList();
@@ -180,7 +187,10 @@ public record StoreContext(
         .findFirst();
   }
 
-  /** See {@link Store#awaitRegions}. */
+  /**
+   * Gives regions that are new or have just returned time to catch up. It waits until no region
+   * that answers is skipped by fences, or until the deadline. See {@link Store#awaitRegions}.
+   */
   void awaitRegions(Waiter waiter) {
     Predicate<Region> isPresent = Predicate.not(node.clockProber().regions()::isAway);
     TimeLimit limit = waiter.deadline();
@@ -280,7 +290,10 @@ public record StoreContext(
         .orElseThrow(() -> outdated(table, "dropped"));
   }
 
-  /** Fails with 40001 unless the table still has this definition. */
+  /**
+   * Fails with 40001 unless the table still has this definition. Other comments or privileges don't
+   * count as a change.
+   */
   void requireDefinition(TableSpec table) {
     if (directory()
         .table(table.id())

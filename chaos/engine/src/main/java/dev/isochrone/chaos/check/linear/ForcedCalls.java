@@ -7,10 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that are only possible in one state of the key, by that state. If a value was written once,
- * a read of it must be placed while the value is present. A conditional change must directly follow
- * the change whose version it expects. So the search must not leave a state while such calls are
- * unplaced.
+ * Prunes the search for a linearizable order of one key's calls. The search <b>places</b> one call
+ * after another into that order. This class lists, for each state of the key, the calls that are
+ * only possible in that state.
+ *
+ * <p>If a value was written once, a read of it must be placed while the value is present. A
+ * conditional change must directly follow the change whose version it expects. So the search must
+ * not leave a state while such calls are unplaced.
  *
  * <p>This makes histories with distinct values cheap to check (P. Gibbons and E. Korach, <i>Testing
  * shared memories</i>, 1997: the problem is polynomial for them). The result is also valid for
@@ -24,6 +27,9 @@ final class ForcedCalls<S> {
   private ForcedCalls() {}
 
   /**
+   * Finds the forced calls. A call with an unknown outcome is never forced, and neither is a call
+   * that is possible in the initial state.
+   *
    * @param calls all calls of a key, with numbers
    */
   static <S, C> ForcedCalls<S> of(Model<S, C> model, List<Call<C>> calls) {
@@ -50,7 +56,7 @@ final class ForcedCalls<S> {
 
   /**
    * Returns the state in which the call is possible, if exactly one change can explain the call;
-   * otherwise null.
+   * otherwise null. For example, a write of 5 explains a read that returned 5.
    */
   private static <S, C> @Nullable S onlyState(
       Model<S, C> model, Call<C> call, List<Call<C>> changes) {

@@ -22,7 +22,11 @@ import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
 import java.util.List;
 
-/** {@code isochrone.v1.Homes} and {@code Following}: moves homes, through the controllers. */
+/**
+ * Serves the operators' calls about homes by passing them on to the controllers. {@code
+ * isochrone.v1.Homes} lists and moves homes. {@code Following} sets whether a table's rows move by
+ * themselves to the region that writes them, and lists the candidates for such moves.
+ */
 public record HomesFeature(NodeParts node) implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {

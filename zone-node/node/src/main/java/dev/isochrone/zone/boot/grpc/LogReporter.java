@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controllers how far a node's logs reach. A lost report is not repeated; the next one
- * replaces it. Thread-safe; never blocks.
+ * Tells the controllers how far a node's Raft logs reach, so that they can recognise an older copy
+ * of its disk at a later start. A lost report is not repeated; the next one replaces it.
+ * Thread-safe; never blocks.
  *
  * @param instanceId the id of the node's data directory
  */

@@ -15,7 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Asks the leaders in other regions over {@code isochrone.internal.v1.Copies}. Thread-safe. */
+/**
+ * Asks the leaders in other regions how far they have come, over {@code
+ * isochrone.internal.v1.Copies}. Retention uses the answers to decide which tombstones no region
+ * needs any more. It asks each partition that shares slots with the given one, and the result is
+ * empty unless all of them answer. Thread-safe.
+ */
 public record GrpcSurvey(Supplier<Directory> directory, Channels channels) implements Survey {
   @Override
   public CompletableFuture<Optional<List<PartitionProgress>>> ask(PartitionIdentity partition) {

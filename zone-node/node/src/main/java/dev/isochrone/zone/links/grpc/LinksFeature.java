@@ -47,7 +47,12 @@ public final class LinksFeature implements NodeFeature {
   private final LinkThreads threads;
   private volatile @Nullable Deliveries deliveries;
 
-  /** The deliveries of one layout. They are kept, because the remote one remembers leaders. */
+  /**
+   * The two ways by which arriving changes reach a partition: {@code local} if this node leads it,
+   * and {@code remote} if another node of the region does. Both belong to one layout, the
+   * assignment of slots to partitions. They are kept until the layout changes, because the remote
+   * one remembers leaders.
+   */
   private record Deliveries(LocalPartitionDelivery local, RemotePartitionDelivery remote) {}
 
   public LinksFeature(
@@ -135,6 +140,10 @@ public final class LinksFeature implements NodeFeature {
     threads.close();
   }
 
+  /**
+   * What the replication service needs under the present layout: the inbox for streams from other
+   * regions, and the delivery for changes that other nodes of this region pass on.
+   */
   private ReplicationService.Receivers receivers(LinkTarget target, RegionInbox inbox) {
     Deliveries current = deliveries(target);
     return new ReplicationService.Receivers(

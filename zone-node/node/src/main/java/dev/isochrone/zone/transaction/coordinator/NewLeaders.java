@@ -14,14 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The coordinator's side of {@code LockRecovery}, in which a new leader collects the row locks of
- * its slots from the coordinators. Thread-safe.
+ * The coordinator's side of {@code LockRecovery}. A leader keeps row locks only in memory. So a new
+ * leader asks the coordinators which locks they hold in its slots, which is a <b>collection</b>.
+ * Thread-safe.
  *
  * <p>A former leader that has not noticed its replacement may still grant a lock after the
  * collection, and the new leader would not know that lock. Two rules prevent this. A lock is asked
  * for again if a collection happens between the request and its answer. And for five seconds after
- * a collection, the time of <b>doubt</b>, a leader must confirm that it still leads before it
- * answers.
+ * a collection, the time of <b>doubt</b>, this node's lock requests demand that the leader confirms
+ * that it still leads before it answers.
  */
 final class NewLeaders {
   /** Longer than a leader without a majority takes to step down. */
@@ -45,6 +46,10 @@ final class NewLeaders {
     collections.incrementAndGet();
   }
 
+  /**
+   * The number of collections so far. The caller compares it before and after a lock request, to
+   * notice a collection in between.
+   */
   long collections() {
     return collections.get();
   }

@@ -20,7 +20,10 @@ import java.util.Map;
  * children of other parents may come and go.
  */
 final class RemovedParents {
-  /** The state of a table of children. A patch adds children without a check of their parents. */
+  /**
+   * The state of a table of children at the search: its homes and its last patch. A patch adds
+   * children without a check of their parents.
+   */
   private record Searched(HomesVersion homes, HlcTimestamp lastPatch) {}
 
   private final Map<StoredKey, HlcTimestamp> searchedAt = new HashMap<>();
@@ -35,6 +38,9 @@ final class RemovedParents {
     searchedAt.remove(parent);
   }
 
+  /**
+   * Notes that a table of children is searched, with its present state. The first search counts.
+   */
   void addChildren(TableSpec table, Routes routes) {
     TableSpec current = routes.directory().table(table.id()).orElse(table);
     childTables.putIfAbsent(table.id(), new Searched(routes.homes(), Routes.lastPatch(current)));

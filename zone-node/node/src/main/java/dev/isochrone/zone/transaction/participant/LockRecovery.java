@@ -44,11 +44,13 @@ import java.util.stream.Stream;
  * so its commits may fail. Thread-safe; never blocks.
  */
 public final class LockRecovery {
+  /** How long a collection waits for one answer of a node. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
   /** Short, because the node whose death has caused an election refuses each attempt at once. */
   private static final Duration REPEATS_MAX = Duration.ofMillis(300);
 
+  /** How long a node counts as a guest after it has last announced itself. */
   private static final Duration VISIT_MAX = Duration.ofSeconds(5);
 
   private record Guest(Origin region, TimeLimit end) {}
@@ -97,7 +99,11 @@ public final class LockRecovery {
     guests.put(guest.node(), new Guest(guest.origin(), calls.in(VISIT_MAX)));
   }
 
-  /** Lets new leaders collect before a transaction has to wait for it. */
+  /**
+   * Lets new leaders collect before a transaction has to wait for it; a child of a split first
+   * copies all its rows ("adopting"). Also forgets silent guests, and stops watching the changes of
+   * rows that are not locked any more.
+   */
   public void tick() {
     guests.values().removeIf(guest -> guest.end().isExpired());
     for (PartitionEntry partition : self.region().layout().partitions()) {
@@ -144,6 +150,10 @@ public final class LockRecovery {
     return tenure.collected();
   }
 
+  /**
+   * Collects the fences and, from each node, the row locks in these slots. It ends when each
+   * request is answered or refused; {@code await} lets the leader go on either way.
+   */
   private Step<?> collect(List<SlotRange> slots) {
     Map<NodeId, Origin> nodes = new TreeMap<>(Maps.transformValues(guests, Guest::region));
     self.region().nodes().keySet().forEach(node -> nodes.put(node, calls.origin()));

@@ -29,11 +29,12 @@ import java.util.Optional;
  * A request to the leader of a partition, or to the coordinator of a transaction.
  *
  * <p>The comments use these words. A <b>fragment</b> is a part of a query's plan that runs at the
- * partitions. In a two-phase commit, the <b>primary</b> is the participant that keeps the
- * <b>verdict</b>, the record that the transaction has committed. A commit over regions also has a
- * <b>deputy</b>, a participant in another region that keeps the verdict too, and leaves each
- * region's writes with its standby as an <b>intent</b>. A call that "needs" a name in capitals may
- * be sent only once that format feature is on.
+ * partitions, and a <b>piece</b> is a range of rows in one partition that it has yet to read. In a
+ * two-phase commit, the <b>primary</b> is the participant that keeps the <b>verdict</b>, the record
+ * that the transaction has committed. A commit over regions also has a <b>deputy</b>, a participant
+ * in another region that keeps the verdict too, and leaves each region's writes with its standby as
+ * an <b>intent</b>. A call that "needs" a name in capitals may be sent only once that format
+ * feature is on.
  */
 public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
@@ -48,7 +49,11 @@ public sealed interface Call {
         || this instanceof Delegate;
   }
 
-  /** The moment to read at. The leader may read at a later one, and says so. */
+  /**
+   * The moment to read at. A transaction must see the writes that were acknowledged before it
+   * began, and these can have later times than its moment. So the leader may read at a later
+   * moment, and says so.
+   */
   record Moment(HlcTimestamp at, Covers covers) {
     /** Which acknowledged writes from before the transaction the moment is known to cover. */
     public enum Covers {
@@ -212,8 +217,8 @@ public sealed interface Call {
   record Weaken(TransactionId id, Map<StoredKey, RowLockMode> kept) implements Call {}
 
   /**
-   * Asks a node for the locks that its transactions hold in some slots. Answers with {@link
-   * Reply.Holdings}.
+   * Asks a node for the locks that its transactions hold in some slots. A new leader sends it,
+   * because row locks are only in memory. Answers with {@link Reply.Holdings}.
    *
    * @param after the last lock of the answer before
    */
@@ -223,7 +228,10 @@ public sealed interface Call {
   /** Has a node run a whole query. Only SQL knows the request, and the {@link Reply.Output}. */
   record Query(Bytes request) implements Call {}
 
-  /** Tells a node that this transaction of another region has locks in its region. */
+  /**
+   * Tells a node that this transaction of another region has locks in its region, so that a new
+   * leader there sends its {@code Collect} to the transaction's node too.
+   */
   record Visit(TransactionId id) implements Call {}
 
   /**
@@ -269,8 +277,8 @@ public sealed interface Call {
   record Bulk(String commit, HomesVersion homes, RowBlock block) implements Call {}
 
   /**
-   * Prepares a part, and then confirms that its ranges have not changed. Answers with {@link
-   * Reply.Done}.
+   * Prepares a partition's share of a commit, and then confirms that the ranges which the
+   * transaction has read there have not changed. Answers with {@link Reply.Done}.
    *
    * @param owner the transaction that holds the locks. The command has another id if the commit may
    * be repeated
@@ -289,7 +297,9 @@ public sealed interface Call {
 
   /**
    * Logs a {@linkplain TransactionCommand.Prepare#hold hold} on a table of which the partition
-   * stores nothing, not even a deletion. Answers with a {@link Reply.Rows} that names its slots.
+   * stores nothing, not even a deletion. A hold keeps all writers from the table until the log
+   * freezes a later home version. Answers with a {@link Reply.Rows} that names the partition's
+   * slots.
    */
   record Hold(TransactionId id, int tableId, HomesVersion homes) implements Call {}
 
@@ -303,9 +313,14 @@ public sealed interface Call {
   record AwaitStandbys(HlcTimestamp upTo) implements Call {}
 
   /**
-   * Logs a COMMIT, DECIDE, FORGET or RELEASE. Answers with {@link Reply.Done} if the partition has
-   * the transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
-   * Reply.Unknown}. It also logs a PROMISE, and then answers as {@link Inquire} does.
+   * Logs a later step of a two-phase commit: COMMIT stores the verdict, DECIDE ends a participant's
+   * prepares, FORGET removes the verdict and the intents, and RELEASE removes a promise. Answers
+   * with {@link Reply.Done} if the partition has the transaction's writes, {@link Reply.Aborted} if
+   * it has dropped them, and else with {@link Reply.Unknown}.
+   *
+   * <p>It also logs a PROMISE, and then answers as {@link Inquire} does. The primary or the deputy
+   * logs a promise before it asks the global directory to decide a transaction, because its partner
+   * is silent.
    *
    * @param owner its locks on this node end if the transaction commits
    */

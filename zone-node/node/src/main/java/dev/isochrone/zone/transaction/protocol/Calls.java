@@ -21,7 +21,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Sends calls to this node or to others, and repeats them. Thread-safe; never blocks. */
+/**
+ * Sends the calls of transactions to the leader of a partition or to a certain node, and repeats
+ * them. A call for this node is served without the network. A {@code Step} is the future of an
+ * answer or a refusal. Thread-safe; never blocks.
+ */
 public final class Calls {
   /** A server that has not answered by then is asked again, or another one. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
@@ -124,6 +128,10 @@ public final class Calls {
     return toNode(id.origin(), id.node(), new Call.Status(id), deadline);
   }
 
+  /**
+   * Sends a call that is for a node and concerns no partition. A call to this node passes 0 in
+   * place of a partition.
+   */
   public Step<Reply> toNode(Origin in, NodeId to, Call call, TimeLimit deadline) {
     if (isLocal(in) && to.equals(self.node())) {
       return local.serve(0, call, deadline);

@@ -11,6 +11,7 @@ import java.util.List;
 
 /** Encodes the calls and replies of row locks. */
 final class LockCodec {
+  /** A mode is encoded as its position in this list, so the order must stay. */
   private static final List<RowLockMode> MODES =
       List.of(
           RowLockMode.NONE,

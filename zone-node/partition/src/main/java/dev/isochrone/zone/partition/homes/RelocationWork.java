@@ -21,14 +21,18 @@ import java.util.function.Supplier;
 
 /**
  * A partition's part in a relocation, as long as this replica leads. In the stage COPY it hands
- * rows over, and in FORGET it removes those that its region does not hold. The log does not know
- * how far it has come: another leader begins again.
+ * rows over to their future holders, and in FORGET it removes those that its region does not hold
+ * any more. Either takes one <b>pass</b> over the rows of each table. Other stages need no pass.
+ * The log does not know how far the work has come: another leader begins again.
  */
 public final class RelocationWork {
-  /** What a pass is for. A merge adds slots, whose rows an earlier pass has not seen. */
+  /**
+   * What the passes are for: a stage, named by the home version at which it began, and the
+   * partition with its slots. A merge adds slots, whose rows an earlier pass has not seen.
+   */
   private record Task(int homeVersion, PartitionIdentity identity) {}
 
-  /** A finished pass, and the end of the outbox after it. */
+  /** A task whose passes have ended, and the end of the outbox after them. */
   private record Done(Task task, long sequence) {}
 
   private final Replica replica;
@@ -49,7 +53,8 @@ public final class RelocationWork {
   }
 
   /**
-   * The slots for which the stage of this version is finished: all of the partition, or none.
+   * The slots for which the stage of this version is finished: all of the partition, or none. It is
+   * finished once the passes have ended, and all peers have received the outbox up to that point.
    * Thread-safe.
    */
   public List<SlotRange> finishedSlots(int homeVersion) {
@@ -70,7 +75,10 @@ public final class RelocationWork {
         || (peer.state() == PeerProgress.State.ACTIVE && peer.acknowledged() >= end);
   }
 
-  /** Proposes the next step, like {@code PeerCopier.next}. */
+  /**
+   * Proposes the next step. Call this method again when the step has completed. Empty if there is
+   * nothing to do now.
+   */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     Directory current = directory.get();
     PartitionMetadata metadata = replica.metadata();

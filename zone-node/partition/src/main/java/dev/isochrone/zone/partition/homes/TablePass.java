@@ -26,10 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A leader's pass over one table of a relocation. In the stage COPY, it hands rows over to their
- * new holders. In FORGET, it removes the rows that this region no longer holds, and then their
- * conflict records in a second pass, because a record can exist without its row. One step at a
- * time; blocks on the disk.
+ * A leader's pass over one table of a relocation, which changes the regions that store the table.
+ * One step at a time; blocks on the disk.
+ *
+ * <p>In the stage COPY, the old placement is still in force, and the pass hands rows over to their
+ * future holders through the outbox. In FORGET, the new placement is in force. The pass removes the
+ * rows that this region no longer holds, and then their conflict records in a second pass, because
+ * a record can exist without its row.
  */
 final class TablePass {
   private static final int CONFLICTS_MAX = 250;
@@ -38,11 +41,17 @@ final class TablePass {
   private final Region region;
   private final Relocation relocation;
   private final int tableId;
+  /**
+   * Reads the table's next rows, and adds those that pass {@code isChosen} to {@code chosen}. In
+   * COPY, it pauses while the peers lack too much of the outbox. FORGET sends no rows, and avoids
+   * the pause by passing {@code Long.MAX_VALUE} as the acknowledged position.
+   */
   private final RowPass rows;
+  /** The rows of the present step that are to be handed over or removed. */
   private final List<RowKey> chosen = new ArrayList<>();
   private Predicate<StoredKey> isChosen = key -> false;
 
-  // Written when a step has been applied.
+  // How far the pass has come. These are written when a step has been applied.
   private volatile Optional<RowStep> lastRows = Optional.empty();
   private volatile Optional<ConflictId> lastConflict = Optional.empty();
   private volatile boolean isDone;
@@ -94,7 +103,8 @@ final class TablePass {
 
   /**
    * Whether this region must send a row to a new holder. A row's home does that; in a multi-master
-   * table, the first region by name.
+   * table, the first region by name. During COPY, the "other holders" are those of the future
+   * placement, and only those without a copy need the row.
    */
   private boolean handsOver(Directory directory, TableSpec table, StoredKey key) {
     Optional<Region> home =
@@ -132,6 +142,10 @@ final class TablePass {
     return new RetentionCommand.Forget(directory.overrides().versions().current(), tableId, keys);
   }
 
+  /**
+   * Proposes a step's command, and runs {@code onApplied} once it is applied. A command without
+   * effect stays out of the log, and counts as applied at once.
+   */
   private CompletableFuture<Outcome<ApplyResult.Acknowledged>> propose(
       Command command, boolean hasEffect, Runnable onApplied) {
     CompletableFuture<Outcome<ApplyResult.Acknowledged>> applied =

@@ -9,9 +9,19 @@ import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.store.record.Lineage;
 
 /**
- * Applies the commands of {@link LossCommand}, and owns the partition's {@link Lineage}: whether
- * its disks have lost changes, the starts of its log that peers have yet to verify, and the numbers
- * by which peers know the changes of its outbox. Only the apply thread may use it.
+ * Applies the commands of {@link LossCommand}, and owns the partition's {@link Lineage}, its record
+ * of lost changes. Only the apply thread may use it.
+ *
+ * <p>A partition has a <b>loss</b> if it has started from older disks, and lacks changes that a
+ * peer has. Peers know each change of the outbox by a number, its <b>position</b>. A loss is named
+ * by the position of the peer that has revealed it. It ends when the rows are restored from other
+ * regions, or an operator accepts it. The outbox is then <b>renumbered</b>: its changes get
+ * positions above any that a peer can know, so that no peer mistakes new changes for those that it
+ * has.
+ *
+ * <p>Only a peer can reveal a loss. So the times that the log skips at a start, a <b>gap</b>, stay
+ * <b>unverified</b> until all peers were compared with them. A peer whose frontier lies in a gap
+ * proves that the log has lost an entry.
  */
 public final class LossHandler {
 
@@ -31,6 +41,7 @@ public final class LossHandler {
     return lineage;
   }
 
+  /** Records a loss if the outbox has another change at the peer's position, or ends before it. */
   ApplyResult changesLost(LossCommand.ChangesLost lost) {
     // A position from before the last renumbering belongs to a loss that has already ended.
     boolean isCurrent = !lineage.isBeforeRenumbering(lost.position());
@@ -40,6 +51,10 @@ public final class LossHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Goes on after a loss, for an operator. With {@code OF_PEER}, it is a peer that has lost changes
+   * which this outbox no longer has.
+   */
   ApplyResult acceptLoss(LossCommand.AcceptLoss accepted) {
     lineage =
         accepted.position() == LossCommand.AcceptLoss.OF_PEER
@@ -48,6 +63,7 @@ public final class LossHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /** Records a loss that a peer's frontier has revealed: this log never closed that time. */
   ApplyResult rolledBack(LossCommand.RolledBack command) {
     if (!lineage.isBeforeRenumbering(command.loss().position())) {
       lineage = lineage.withLoss(command.loss());
@@ -55,6 +71,10 @@ public final class LossHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Notes an unverified gap if this entry skips the time at which the leader's replica was opened,
+   * because the log has then been stopped.
+   */
   ApplyResult started(LossCommand.Started command) {
     Lineage.Gap gap = TimeGaps.between(state.before(), state.closed());
     if (gap.skipped().contains(command.at())) {
@@ -68,6 +88,7 @@ public final class LossHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /** Merges rows from another region that the present loss may have taken. */
   ApplyResult restore(LossCommand.Restore command) {
     return lineage.lossPosition() == command.position()
         ? rows.restore(
@@ -78,6 +99,10 @@ public final class LossHandler {
         : ApplyResult.refused(RefusalCode.NOT_READY, "the loss has ended");
   }
 
+  /**
+   * Ends the loss, unless a merge has added slots that were not restored. Every peer gets a copy of
+   * all rows, because it may lack some that came back from another peer.
+   */
   ApplyResult endRestore(LossCommand.EndRestore end) {
     if (lineage.lossPosition() == end.position()
         && state.identity().orElseThrow().layoutVersion() == end.layoutVersion()

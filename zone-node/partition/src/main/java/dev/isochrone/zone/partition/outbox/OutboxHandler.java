@@ -15,8 +15,11 @@ import java.util.TreeMap;
 /**
  * Applies the commands of {@link OutboxCommand}, and owns the progress of the peers and both ends
  * of the outbox. The outbox holds every change that an active peer has not acknowledged, and is
- * trimmed when all of them have. A peer that was away for too long is no longer active, and needs a
- * copy of all rows. Only the apply thread may use it.
+ * trimmed when all of them have. Only the apply thread may use it.
+ *
+ * <p>A peer that was away for too long is no longer active ({@code NEEDS_BOOTSTRAP}), and needs a
+ * <b>copy of all rows</b>: the partition adds each of its rows to the outbox, step by step between
+ * the new changes. A copy is named by its <b>begin</b>, the outbox's last sequence when it began.
  */
 public final class OutboxHandler {
 
@@ -112,6 +115,10 @@ public final class OutboxHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Stops keeping changes for a peer that is away for too long. An unknown region becomes a peer
+   * this way.
+   */
   ApplyResult peerBehind(OutboxCommand.PeerBehind behind) {
     if (state.departures().isSealed(behind.peer())) {
       return ApplyResult.Acknowledged.NOTED;
@@ -123,6 +130,10 @@ public final class OutboxHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Begins a copy of all rows, unless the peer's present copy is another one than the command wants
+   * to replace. Several links may report the same gap.
+   */
   ApplyResult beginCopy(OutboxCommand.BeginCopy begin) {
     PeerProgress progress = peers.get(begin.peer());
     if (progress != null
@@ -134,6 +145,10 @@ public final class OutboxHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Appends the next rows of a copy. It ignores a step of another copy, and one that does not begin
+   * where the copy stands.
+   */
   ApplyResult copy(OutboxCommand.Copy command) {
     PeerProgress progress = peers.get(command.peer());
     if (progress != null && progress.isCopying()) {
@@ -157,6 +172,11 @@ public final class OutboxHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Trims the changes that all active peers have acknowledged. Without an active peer, it trims
+   * nothing here as long as any peer is still in the cluster, and else all changes of earlier
+   * entries.
+   */
   private void trimOutbox() {
     if (state.split().transfer().isPresent()) {
       return; // The child copies the changes of its rows.

@@ -46,8 +46,9 @@ public final class ForgottenDeletionsTracker implements RowObserver {
       return;
     }
     ActiveRule rule = state.rules().get(key.tableId());
-    // Dropped tables are left out. Their rows are removed without waiting for the deletion horizon,
-    // so their stamps could cover live versions of other tables.
+    // Dropped tables are left out. Other tombstones stay until no older version of their row can
+    // arrive from any region. The rows of dropped tables are removed without that wait, so their
+    // stamps could cover live versions of other tables.
     if (rule != null
         && !rule.isDropped()
         && rule.policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {
@@ -55,6 +56,10 @@ public final class ForgottenDeletionsTracker implements RowObserver {
     }
   }
 
+  /**
+   * The origins that the partition knows. Contexts come from clients, and only these origins are
+   * taken from them, so that an invented one does not spread to other rows.
+   */
   private Set<Origin> regions() {
     Set<Origin> regions = new TreeSet<>(state.peers().keySet());
     regions.addAll(state.departures().byOrigin().keySet()); // Some left before this region joined.

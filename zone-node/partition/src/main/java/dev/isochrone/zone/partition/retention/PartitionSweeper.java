@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Removes expired data of one partition while this node leads it. Not thread-safe.
  *
- * <p>One {@link Sweep} removes old tombstones and conflict records, once no other region needs
- * them. The sweeper surveys the other regions for the {@link DeletionHorizon}, which limits that
- * sweep.
+ * <p>One {@link Sweep} goes through the tables a <b>slice</b> of rows at a time, and removes old
+ * tombstones and conflict records, once no other region needs them. The tombstone of a multi-master
+ * or moved row must stay while an older version of the row can still arrive. The {@link
+ * DeletionHorizon} is the time up to which that is ruled out. To advance it, the sweeper regularly
+ * asks the other regions how far they have come, which is a <b>survey</b>.
  *
  * <p>Dropped tables wait for no other region. The {@link TableClearer} removes them as a whole.
  * Below format level 4, a second sweep removes them row by row instead.
@@ -51,6 +53,7 @@ public final class PartitionSweeper {
   private final RetentionConfig config;
   private final Ticker ticker;
 
+  /** The survey that is under way; null if there is none. */
   private @Nullable CompletableFuture<Optional<List<PartitionProgress>>> asked;
   private long nextSurveyNanos;
 
@@ -85,8 +88,8 @@ public final class PartitionSweeper {
 
   /**
    * Whether a table that is not dropped can have anything that expires. It can have conflict
-   * records if it is multi-master, or once the log has a freeze. An age of zero means "keep for
-   * ever".
+   * records if it is multi-master, or once the log has a freeze, because homes may then have
+   * changed. A configured age of zero means "keep for ever".
    */
   private boolean canExpire(ActiveRule rule) {
     boolean mayHaveConflicts =

@@ -25,12 +25,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through tables of one partition, and removes what has expired. Not thread-safe.
+ * Goes through the tables of one partition, and removes what has expired: old tombstones, old
+ * conflict records, and the rows of dropped tables. Not thread-safe.
  *
- * <p>A <b>pass</b> reads the tables one {@link Slice} at a time, and each pass begins a fixed time
- * after the previous one began. A slice with expired data waits until every region has applied all
- * changes that the partition had when the slice was read. The sweep then proposes the removal. It
- * reads no further slice meanwhile, since nothing else could be removed either.
+ * <p>A <b>pass</b> reads the tables one {@link Slice} at a time, which is a few rows or conflict
+ * records of one table. Each pass begins a fixed time after the previous one began. A slice with
+ * expired data waits until every region has passed the slice's <b>point</b>, that is, has applied
+ * all changes that the partition had when the slice was read. The sweep then proposes the removal.
+ * It reads no further slice meanwhile, since nothing else could be removed either.
  *
  * <p>While the partition does not change, a pass reads only the tables in which something can still
  * expire.
@@ -52,6 +54,7 @@ final class Sweep {
   private Optional<Slice.Place> place = Optional.empty(); // Empty between two passes.
   /** The slice that is read, but whose expired data is not removed yet. */
   private @Nullable Slice waiting;
+  /** The proposed removal of the waiting slice's data; null unless one is under way. */
   private @Nullable CompletableFuture<Outcome<ApplyResult.Acknowledged>> removal;
   private long passBeganNanos;
   /** How many rows extra steps may still read in this pass. */
@@ -66,6 +69,13 @@ final class Sweep {
   /** Whether the partition had the same content at the start of this pass as {@code surveyed}. */
   private boolean isUnchanged;
 
+  /**
+   * Tells whether the partition has changed between two passes.
+   *
+   * @param digest a checksum of the partition's rows
+   * @param rules by table id, what the partition's log knows of each table, such as whether it is
+   * dropped
+   */
   private record Content(Digest digest, Map<Integer, ActiveRule> rules, int homeVersion) {}
 
   /**
@@ -95,7 +105,9 @@ final class Sweep {
   /** Reads at most one slice, and proposes at most one removal. */
   void step() {
     finishRemoval();
-    // Read the next slice. Read a waiting one again if a merge has made its point useless.
+    // Read the next slice. Read a waiting one again if a partition of another region has merged
+    // since: its changes then arrive under other sequences, so the slice's point can't be compared
+    // any more.
     if (waiting == null || (removal == null && waiting.point().isOutdated(replica.metadata()))) {
       waiting = read();
     }

@@ -49,14 +49,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
-/** Divides the calls for deleted rows among the partitions that have them. Not thread-safe. */
+/**
+ * Sends the calls with which an erasure finds and erases rows that were deleted earlier. History
+ * still has the content of such rows, so the erasure must cover them too. This class divides the
+ * calls among the partitions that have the rows. Not thread-safe.
+ */
 record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
   /** A range has up to three keys: its prefix and two bounds. */
   private static final int RANGES_PER_CALL = Routes.KEYS_PER_CALL / 3;
 
   private record Partition(Region region, int id) {}
 
-  /** Lists rows lazily. The query lacks only the table and the ranges. */
+  /**
+   * Lists lazily the deleted rows in these ranges that are not erased yet, page by page.
+   *
+   * @param query has all fields except the table and the ranges
+   */
   Iterator<Listed> list(
       TableSpec table, Collection<ScanRange> ranges, ListDeletedRequest.Builder query) {
     var pages =
@@ -73,7 +81,11 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
             page -> Iterators.transform(page.getRowList().iterator(), DeletedRowsClient::decode)));
   }
 
-  /** The ranges within partition keys share the calls to their partition. */
+  /**
+   * Makes the requests for each home of each range. Ranges that lie within one partition key are
+   * collected by partition and share its requests, if the format level allows that. Any other range
+   * gets its own request, which names only the range's prefix.
+   */
   private List<Request<ListDeletedRequest>> divide(
       TableSpec table, Collection<ScanRange> ranges, ListDeletedRequest query) {
     Routes routes = routes();
@@ -128,7 +140,13 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
     }
   }
 
-  /** Asks each node that may have a copy of the rows. The query lacks only the table and keys. */
+  /**
+   * Finds the last versions of deleted rows, as far as any replica has them. It asks each node that
+   * may have a copy of the rows. An answer may cover only the first keys, and the rest is then
+   * asked again.
+   *
+   * @param query has all fields except the table and the keys
+   */
   SetMultimap<Key, Document> findLastVersions(
       TableSpec table, List<Key> keys, FindLastVersionsRequest.Builder query) {
     Directory directory = context.gateway().directory();
@@ -159,7 +177,11 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
     return found;
   }
 
-  /** Asks each partition of the tables' homes once. */
+  /**
+   * Returns the ids of those tables that may have conflict records. It asks each partition of the
+   * tables' homes once. A request names its partition by the first slot and the number of slots; a
+   * leader whose slots differ answers with all tables.
+   */
   Set<Integer> findConflicts(List<TableSpec> tables) {
     ListMultimap<Region, Integer> byHome = ArrayListMultimap.create();
     for (TableSpec table : tables) {
@@ -186,6 +208,12 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
     return found;
   }
 
+  /**
+   * Erases those of these rows that are deleted. An answer may cover only the first keys of its
+   * request, and the rest is then sent again.
+   *
+   * @param onErased gets the number of keys that each answer has covered
+   */
   void erase(Map<TableSpec, ? extends Collection<Key>> rows, IntConsumer onErased) {
     List<Request<EraseDeletedRequest>> requests = new ArrayList<>();
     rows.forEach((table, keys) -> requests.addAll(divide(table, keys)));

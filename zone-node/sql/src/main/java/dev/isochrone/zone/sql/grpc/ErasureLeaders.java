@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ErasureLeaders {
   /**
-   * A page of deleted rows may have to read the table's whole history. Pings find a silent node
-   * sooner, and a node bounds its own waits.
+   * The time for one attempt of a call. It is long, because a page of deleted rows may have to read
+   * the table's whole history. Pings find a silent node sooner, and a node bounds its own waits.
    */
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(5);
 
+  /** For how long calls are repeated after the first refusal. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
   private static final int CALLS_IN_FLIGHT_MAX = 16;
 
@@ -67,7 +68,7 @@ final class ErasureLeaders {
     this.waiter = waiter;
   }
 
-  /** The homes of a range within this residency domain. */
+  /** The homes of a range, as far as they lie in this node's residency domain. */
   List<Region> homesOf(TableSpec table, ScanRange range) {
     Directory directory = context.gateway().directory();
     return context.homes(table, range).stream()
@@ -122,6 +123,10 @@ final class ErasureLeaders {
     return answers;
   }
 
+  /**
+   * Runs the calls at once, and repeats the refused ones until all have an answer. It first rests
+   * if the node is busy with other requests.
+   */
   private <Q, A> List<A> await(List<Call<Q, A>> calls) {
     task.giveWay();
     waiter.checkCancelled().run();
@@ -135,7 +140,11 @@ final class ErasureLeaders {
             deadline -> Step.all(calls.stream().map(Call::attempt)).future()));
   }
 
-  /** Moves on to another node after each refusal, and so finds the leader. */
+  /**
+   * One request with its attempts. After a refusal it moves on to the leader that the refusal
+   * names, or else to the next node, and so finds the leader. {@code turn} selects the node. Once
+   * the call has an answer, further attempts return it without sending anything.
+   */
   private final class Call<Q, A> {
     final MethodDescriptor<Q, A> method;
     final Request<Q> request;

@@ -60,7 +60,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The calls of one erasure. They fail if rows have moved since it began. Not thread-safe. */
+/**
+ * The calls to the cluster that one erasure makes after it has deleted rows in a transaction. They
+ * list and erase the deleted rows that history still has, keep dropped tables with such rows from
+ * being undropped, and record the erasure for restores. They fail if rows have moved since the
+ * erasure began. Not thread-safe.
+ */
 final class GrpcErasureCalls implements ErasureCalls {
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
   private static final int RECORDS_IN_FLIGHT_MAX = 500;
@@ -69,10 +74,12 @@ final class GrpcErasureCalls implements ErasureCalls {
   private final NodeParts node;
   private final Waiter waiter;
   private final LongWork.Task task;
+  /** The version of the homes when the erasure began. */
   private final HomesVersion homes;
 
   private final ErasureLeaders leaders;
   private final DeletedRowsClient deleted;
+  /** The latest time at which a leader has erased a prefix. {@code now} is never earlier. */
   private HlcTimestamp lastErased = HlcTimestamp.MIN;
 
   GrpcErasureCalls(StoreContext context, Waiter waiter, LongWork.Task task) {
@@ -138,6 +145,7 @@ final class GrpcErasureCalls implements ErasureCalls {
         .toList();
   }
 
+  /** The other tables that descend from the same original, by rewrites or restores. */
   private List<TableSpec> relativesOf(TableSpec table) {
     return Ancestry.relativesOf(node.cluster(), table, directory().tables().values());
   }
@@ -187,6 +195,11 @@ final class GrpcErasureCalls implements ErasureCalls {
     return lastEnd(cut -> true);
   }
 
+  /**
+   * When a region last lost writes and the others kept parts of its transactions; MIN if none has.
+   * That happens when a region departs with lost writes, and when a cut reverts nothing, which has
+   * the time MAX.
+   */
   @Override
   public HlcTimestamp lastTornTransactions() {
     return directory().departures().stream()
@@ -195,6 +208,7 @@ final class GrpcErasureCalls implements ErasureCalls {
         .reduce(lastEnd(cut -> cut.at().equals(Optional.of(HlcTimestamp.MAX))), HlcTimestamp::max);
   }
 
+  /** The latest end of the wanted cuts; MAX if one is still open, and MIN if there is none. */
   private HlcTimestamp lastEnd(Predicate<Cut> isWanted) {
     return directory().overrides().versions().cuts().stream()
         .filter(isWanted)
@@ -250,6 +264,11 @@ final class GrpcErasureCalls implements ErasureCalls {
     return routes.hasMoved(table, homes) || (!isKnown && !table.isMultiMaster());
   }
 
+  /**
+   * Writes a row for each erased prefix into the table of erasures, in all regions. A restore then
+   * leaves out the versions up to this time. In a table with a locality, the prefixes omit the home
+   * with which stored keys begin.
+   */
   @Override
   public void record(Table table, Collection<Key> prefixes, HlcTimestamp upTo) {
     TableSpec spec = table.spec();
@@ -294,6 +313,7 @@ final class GrpcErasureCalls implements ErasureCalls {
     return new Step<>(context.gateway().write(request, deadline));
   }
 
+  /** Creates the table of erasures, unless it exists. */
   private void createRecords() {
     if (directory().table(BackupTables.ERASURES).isEmpty()) {
       var request =

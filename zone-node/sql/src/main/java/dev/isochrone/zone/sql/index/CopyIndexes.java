@@ -43,7 +43,8 @@ import java.util.stream.Collectors;
 /**
  * Maintains the indexes of multi-master tables on one node, and selects the rows for the scans that
  * use them. Each replica derives the entries of such an index from its own rows, so there is one
- * {@link ReplicaIndex} for each pair of replica and index.
+ * {@link ReplicaIndex} for each pair of replica and index. A row's <b>positions</b> in an index are
+ * the encoded values of its indexed columns; with siblings it can have several.
  *
  * <p>One thread advances all of them in turns: it fills new ones from the stored rows, and applies
  * the changes of rows. While an index is not filled, a lookup reads all rows of its range, and
@@ -107,6 +108,10 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
         Ints.constrainToRange(bytesOfAll / count, MEMTABLE_BYTES_MIN, MEMTABLE_BYTES_MAX));
   }
 
+  /**
+   * Selects the rows of a range for a scan with this encoded filter. If it can't use the filter, it
+   * selects all rows ({@code NONE}), which is correct for every filter.
+   */
   @Override
   public Selection select(PartitionStore store, StoredKeyRange range, Bytes encoded) {
     IndexFilter filter;

@@ -8,7 +8,7 @@ import dev.isochrone.model.Region;
 import java.util.Map;
 import java.util.Set;
 
-/** The cluster as the locks of one node see it. Thread-safe; never blocks. */
+/** The cluster as a node's table locks and advisory locks see it. Thread-safe; never blocks. */
 public interface LockEnvironment {
   NodeId self();
 
@@ -34,11 +34,16 @@ public interface LockEnvironment {
     return regions().values().stream().noneMatch(region -> region.contains(node));
   }
 
+  /**
+   * Whether these nodes include a majority of the region's nodes; false if the region is failed
+   * over.
+   */
   default boolean isMajority(Set<NodeId> some, Region region) {
     Set<NodeId> all = regions().getOrDefault(region, Set.of());
     return Sets.intersection(all, some).size() > all.size() / 2;
   }
 
+  /** The regions whose nodes grant advisory locks, and which of them must agree to a lock. */
   AdvisoryHomes advisoryHomes();
 
   /**

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds in a replica's history the next changes that one region has made to a table, for one page
- * of a feed.
+ * of a feed. History is an undo log. Its files are <b>segments</b>, which consist of blocks of
+ * entries, and a <b>span</b> is the period that a segment or block covers.
  *
  * <p>A change consists of the row before and after it. An entry of history ({@link OldVersion}) has
  * only the old row, and names the version that replaced it. So a search has three parts:
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
  * in that period is an <b>arrival</b>.
  * <li>It completes each arrival with the new row, which is in the row's next entry or in the store.
  * </ol>
+ *
+ * <p>An entry is <b>overtaken</b> if its old row arrived after the greater version, and so was
+ * never the newest one here. That happens when a row's home has moved.
  *
  * <p>A search reads a bounded number of blocks, however far back it begins. Each object searches
  * once.
@@ -107,6 +111,7 @@ public final class ChangeSearch {
               .thenComparing(arrival -> arrival.entry.arrived())
               .thenComparing(arrival -> arrival.entry.key()));
 
+  /** The keys of the arrivals. A search for new rows reads only the entries of these keys. */
   private final Set<StoredKey> changedRows = new HashSet<>();
 
   /**
@@ -119,6 +124,7 @@ public final class ChangeSearch {
   private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
 
   private long readBytes;
+  /** The end time of this search. It begins as the query's, and {@code chooseBlocks} lowers it. */
   private HlcTimestamp upTo;
   private FeedPosition seen;
   private boolean hasLateVersion;
@@ -134,7 +140,10 @@ public final class ChangeSearch {
     this.seen = query.after;
   }
 
-  /** Searches once. The caller then checks the table's floor. */
+  /**
+   * Searches once. The caller then checks the table's floor, because history that the search needed
+   * may have been removed meanwhile.
+   */
   Found run() {
     for (Located each : chooseBlocks()) {
       read(each.segment, each.block, any -> true).forEach(this::add);
@@ -259,6 +268,7 @@ public final class ChangeSearch {
   private StoredChange complete(Arrival arrival) {
     OldVersion entry = arrival.entry;
     StoredKey key = entry.key();
+    // A multi-master row: its entries also have the row after the change.
     if (entry.merge().isPresent()) {
       return new StoredChange(
           arrival.position,

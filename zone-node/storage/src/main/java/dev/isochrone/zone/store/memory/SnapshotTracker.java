@@ -69,6 +69,7 @@ public final class SnapshotTracker {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition entryEnded = lock.newCondition();
 
+  /** The number of open snapshots at each entry. */
   @GuardedBy("lock") private final SortedMap<Long, Integer> open = new TreeMap<>();
 
   // The apply thread writes these, any thread reads them.
@@ -76,6 +77,7 @@ public final class SnapshotTracker {
   private volatile CompletedEntry lastEntry;
 
   // Written under the lock, read by any thread.
+  /** The number of snapshots between {@code prepare} and {@code open} or {@code cancel}. */
   private volatile int preparing;
   private volatile long keptUpTo = NONE;
 

@@ -12,11 +12,12 @@ import java.util.stream.IntStream;
  * its writes are merged. Apply can't read the directory, so the rule comes through the log. Each
  * write names the version of the rule that routed it, and apply refuses outdated ones.
  *
- * <p>The three highest rule versions mark the stages of a dropped table:
+ * <p>The three highest rule versions mark the stages of a dropped table. They concern the
+ * partition's <b>digest</b>, a checksum that sums up all its rows:
  *
  * <ol>
  * <li><b>dropped</b>: writes are refused, but changes from other regions can still arrive;
- * <li><b>detached</b>: the table never changes, so the leader can sum its digest;
+ * <li><b>detached</b>: the table never changes, so the leader can sum up its share of the digest;
  * <li><b>cleared</b>: the table has left the partition's digest, and its rows go with the next
  * flush.
  * </ol>
@@ -95,7 +96,10 @@ public record ActiveRule(
     return IntStream.rangeClosed(tableId - tableCount + 1, tableId);
   }
 
-  /** The home version at which a relocation last changed the rule; 0 if none has. */
+  /**
+   * The home version at which a relocation last changed the rule; 0 if none has. A relocation gives
+   * the rule its home version as the rule version; other rules in use have version 1.
+   */
   public int relocatedAt() {
     return HomeVersions.isOfRelocation(ruleVersion) && !isDropped() ? ruleVersion : 0;
   }

@@ -28,8 +28,8 @@ public interface Keyspace {
   boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException;
 
   /**
-   * The row whose stored key begins this key; empty if the keyspace has another order. With it, a
-   * split skips the slots that stay.
+   * The row whose stored key is the beginning of this entry's key; empty if the keyspace is not
+   * ordered by rows. With it, a split skips the entries of the slots that stay with the parent.
    */
   default Optional<StoredKey> leadingRow(Bytes key) throws FormatException {
     return Optional.empty();

@@ -16,8 +16,12 @@ import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a state stream. It verifies each entry and, after the last one, that the stream is
- * complete.
+ * Reads a state stream: the content of a replica's store as sorted entries, as it is sent to
+ * another replica. It verifies each entry and, after the last one, that the stream is complete.
+ *
+ * <p>The stream begins with a byte for its format. Each entry has the number of its column family,
+ * a key and a value. The end mark is followed by the number of entries and a CRC of all earlier
+ * bytes.
  */
 final class StateReader {
   private final CRC32C crc = new CRC32C();
