@@ -45,11 +45,14 @@ import java.util.TreeSet;
  * Erases the rows whose keys begin with a prefix. Not thread-safe.
  *
  * <p>If other objects depend on the table, such as indexes or foreign keys, one node does all the
- * work ({@code cascade}). It also does for a table with a locality, whose rows can be stored under
- * other homes than the prefix names. Otherwise this class erases the rows in one home region after the other.
- * It then records the erasure in the table {@code backups.erasures}, so that restores leave the
- * rows out. It writes that record in two forms: by the table's identity, and by its name, as
- * release 0.3.0 reads it.
+ * work ({@code cascade}). A node also does it for a table with a locality, whose rows can be stored
+ * under other homes than the prefix names. Otherwise this class erases the rows in one home region
+ * after the other.
+ *
+ * <p>It then records the erasure in the table {@code backups.erasures}, so that restores leave the
+ * rows out. It writes that record in two forms. The record <b>by scope</b> names the table by its
+ * identity, which survives renames and restores. The record <b>by name</b> is the form that release
+ * 0.3.0 reads.
  */
 final class Erasure {
   private static final long RETRY_MILLIS = 100;
@@ -70,7 +73,9 @@ final class Erasure {
    * The related tables, such as restored copies, that keep their rows, as the nodes report them.
    */
   private final Set<Long> spared = new TreeSet<>();
+  /** How many rows were erased so far. */
   private long rows;
+  /** The latest time that a node has reported for its part of the erasure. */
   private HlcTimestamp last = HlcTimestamp.MIN;
 
   Erasure(IsochroneClient client, TableSpec table, Key prefix) {
@@ -80,6 +85,7 @@ final class Erasure {
   }
 
   Table.Erased run() throws RefusedException, InterruptedException {
+    // Refuses a prefix that does not suit the table, before anything is erased.
     var unusedCheck =
         RangePlacement.place(client.directory(), table, ScanRange.of(prefix), client.region())
             .orThrow();

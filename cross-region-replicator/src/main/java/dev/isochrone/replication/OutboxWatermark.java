@@ -4,14 +4,16 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.row.Freeze;
 
 /**
- * An outbox sequence and the closed timestamp that holds once everything up to it has arrived. Both
- * come from one apply step, and neither ever decreases.
+ * Says how far a partition's outbox reaches, and what a peer knows once it has received all of
+ * that. Changes in an outbox are numbered by their <b>sequence</b>. A peer that has them up to this
+ * sequence can rely on these two timestamps. All values come from one apply step, and neither the
+ * sequence nor the closed timestamp ever decreases.
  *
  * @param sequence the last change of the outbox; 0 if there never was one
  * @param closed no change after {@code sequence} belongs to a log entry closed at or before this
  * @param resolved no change after {@code sequence} has a time at or before this. Prepared
- *     transactions hold it below {@code closed}
- * @param freeze the partition's last one, as of that step
+ * transactions hold it below {@code closed}
+ * @param freeze the partition's last freeze, as of that step
  */
 public record OutboxWatermark(
     long sequence, HlcTimestamp closed, HlcTimestamp resolved, Freeze freeze) {

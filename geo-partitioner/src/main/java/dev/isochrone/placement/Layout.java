@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * The partitions of a region, with their slots and replicas.
+ * The partitions of a region, with their slots and replicas. A split creates a <b>child</b>, which
+ * takes slots from its parent. A merge returns a child's slots to an ancestor, and the merged child
+ * keeps its entry, without replicas. Several partitions can share one Raft log. A log has the id of
+ * its first partition.
  *
  * @param version incremented when slots move to other partitions, from 1; not when replicas move to
- *     other nodes
+ * other nodes
  * @param entries ascending by id, from 0, with those of merged partitions; each slot belongs to
- *     exactly one of them
+ * exactly one of them
  */
 public record Layout(long version, List<PartitionEntry> entries) {
   public Layout {

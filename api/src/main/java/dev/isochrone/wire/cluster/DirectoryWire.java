@@ -45,6 +45,10 @@ import java.util.stream.Collectors;
 /**
  * Converts the cluster directory to and from protobuf. The Raft addresses of nodes are omitted,
  * because only their own region needs them; they are empty in a directory that was read.
+ *
+ * <p>The tables and the <b>moved homes</b>, which list the rows whose home differs from what their
+ * table's rule gives, can be converted apart from the rest. A {@code FieldPath} names the field
+ * that is being read, for the refusal of an invalid value.
  */
 public final class DirectoryWire {
   private DirectoryWire() {}

@@ -7,7 +7,8 @@ import dev.isochrone.wire.FieldPath;
 import java.util.Optional;
 
 /**
- * The records of one table and residency domain that a node stores.
+ * How many records of one table and residency domain a node stores. The counts show whether any
+ * rows lie outside their domain.
  *
  * @param domain empty for records whose key has no home
  * @param isOutside whether the node's region is not in that domain

@@ -28,7 +28,10 @@ import dev.isochrone.wire.ReadLevelWire;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts tables to and from protobuf. */
+/**
+ * Converts the definitions of tables to and from protobuf. A {@code FieldPath} names the field that
+ * is being read, for the refusal of an invalid value.
+ */
 public final class TableWire {
   private TableWire() {}
 

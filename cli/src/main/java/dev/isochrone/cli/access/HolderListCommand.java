@@ -14,9 +14,11 @@ import java.util.function.Function;
 /** A command that lists users or roles. */
 abstract class HolderListCommand extends ClientCommand {
   /**
-   * Prints the names with their grants.
+   * Prints users or roles with their grants.
    *
+   * @param header the heading of the column of names
    * @param member the name of the list in JSON
+   * @param names picks the users or the roles from the cluster's access policy
    */
   ExitCode list(String header, String member, Function<PolicyListing, List<String>> names)
       throws InputException, RefusedException {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClosedLoop {
   private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+  /** The significant digits with which latencies are recorded. */
   private static final int DIGITS = 3;
 
   private final Ticker ticker;
@@ -80,6 +81,8 @@ final class ClosedLoop {
         progress.accept(now - begin);
         nextReport += TimeUnit.SECONDS.toNanos(1);
       }
+      // With a fixed rate, latency counts from when the request was due. So a stalled server also
+      // shows in the requests that could not be sent meanwhile.
       var _ =
           requests
               .send(random.nextInt(rows))

@@ -14,10 +14,13 @@ import java.util.Optional;
  * One run of {@code isochrone migrate}, which moves a database from PostgreSQL (the source) to
  * Isochrone (the target). It creates the schema, copies the tables, and follows the source's
  * changes through a replication slot of PostgreSQL. For the cut-over it compares the rows, and
- * closes the source's <em>fence</em>: triggers that can refuse all writes.
+ * closes the source's <em>fence</em>: triggers that can refuse all writes. The fence is {@code
+ * OPEN} before the cut-over, {@code PAUSED} while it refuses writes for the cut-over's last steps,
+ * and {@code MOVED} once it refuses them for good.
  *
  * <p>All durable state is in the two databases, and each attempt begins by reading it, so a
- * transient failure and a kill take the same path.
+ * transient failure and a kill take the same path. The target's <em>progress</em> has the number of
+ * copied tables, and its position in the source's WAL.
  *
  * <pre>
  * target's progress   source's fence   next step
@@ -51,8 +54,20 @@ final class Migration {
    */
   private boolean hasConnected;
 
+  /**
+   * Whether this run has found or begun a migration at the source. If the source later has none,
+   * another run has abandoned it.
+   */
   private boolean hasSeenMigration;
+  /**
+   * How many cut-overs this run has begun. Each pauses the application's writes, so their number is
+   * limited.
+   */
   private int pauses;
+  /**
+   * The digest of the source's catalog at the last check of its schema. While it is unchanged,
+   * {@code checkSchema} need not run {@code pg_dump} again.
+   */
   private String checkedCatalogVersion = "";
 
   Migration(SourceUrl url, Jdbc.Connector connector, Progress progress, Goal goal) {

@@ -36,8 +36,8 @@ record SchemaDump(List<Step> steps) {
       Pattern.compile("-- Name: (.*); Type: (.*); Schema: (.*); Owner: .*", Pattern.DOTALL);
 
   /**
-   * Matches the statements about what a running migration has itself changed at the source. They
-   * are left out of the dump.
+   * Matches the statements about what a running migration has itself changed at the source: its
+   * trigger, and the replica identities of tables. They are left out of the dump.
    */
   private static final Pattern OF_MIGRATION =
       Pattern.compile(
@@ -57,7 +57,9 @@ record SchemaDump(List<Step> steps) {
   /**
    * Runs {@code pg_dump}.
    *
-   * @param libpq the variables that name the source. Unlike arguments, other users can't read them
+   * @param libpq the environment variables, such as {@code PGHOST}, that name the source. Unlike
+   * arguments, other users can't read them
+   * @param leftOut the schemas that are not dumped
    */
   static SchemaDump read(Map<String, String> libpq, List<String> leftOut) throws IOException {
     return read("pg_dump", libpq, leftOut);

@@ -32,7 +32,13 @@ public final class ListCommand extends ClientCommand {
   /** Nodes give a sign of life every 25 s. */
   private static final Duration SILENT_MIN = Duration.ofMinutes(1);
 
-  /** A node, with the partitions that move to it. */
+  /**
+   * A node, with the moves of partitions to and from it.
+   *
+   * @param place has the partitions that the node stores now, and as its {@code target} those that
+   * it shall store once all moves have ended
+   * @param arrival how far the node is with receiving its new partitions
+   */
   private record Row(Region region, NodeReport.Place place, Arrival arrival) {
     Set<Integer> arriving() {
       return Sets.difference(place.target(), place.partitions());

@@ -15,6 +15,10 @@ import java.util.function.Predicate;
  * What all nodes say about one subject. A subject's rows are encrypted with its data key, which is
  * stored encrypted by a wrapping key outside the cluster. An erasure is complete when all nodes
  * have forgotten the data key, and the wrapping key is gone. Pure.
+ *
+ * <p>The {@code key()} of a node's status has two meanings. Before the erasure, {@code UNAVAILABLE}
+ * says that the node lacks the data key. After it, the node reports that the wrapping key {@code
+ * EXISTS} or is {@code GONE}, and {@code UNAVAILABLE} says that it can't tell.
  */
 record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers) {
   /** What is known about an erased subject's wrapping key. */

@@ -29,8 +29,11 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     DIRECTORY_REVERTED,
     NO_LEADER,
     WRITES_REFUSED,
+    /** A partition runs without some of its replicas. */
     DEGRADED,
+    /** A node fetches partitions, and takes no writes for them until it has all. */
     FETCHING,
+    /** A replica has stopped applying log entries. */
     STANDING_STILL,
     CATCHING_UP,
     DISK_FULL,
@@ -41,15 +44,24 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     WRAPPING_KEY_FAILS,
     CERTIFICATE_EXPIRES,
     WRONG_COPIES,
+    /** A link does not retry until an operator acts. */
     LINK_PARKED,
     LINK_PAUSED,
     LINK_DOWN,
     LAG_HIGH,
+    /**
+     * Rows that move away from a region wait, because not every other region has confirmed that its
+     * disks are its newest.
+     */
     MOVES_WAIT,
     TRANSACTION_IN_DOUBT,
+    /** Work does not advance, such as a failover. */
     STALLED,
+    /** Work keeps other work waiting, such as a migration that blocks a table. */
     HELD_UP,
+    /** The global directory would stop after the loss of one voter or region. */
     FEW_VOTES,
+    /** Commits survive the loss of a region, but its rows would wait for an operator. */
     MANUAL_FAILOVER,
     UPGRADE_NOT_FINAL,
     RESIDENCY,

@@ -22,8 +22,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A put or patch of a row with the policy {@code merge}, as the log has it. {@link Edits} creates
- * it, and apply turns it into the row's next {@link Elements}. Immutable.
+ * A put or patch of a multi-master row with the policy {@code merge}, as the log has it. {@link
+ * Edits} creates it, and apply turns it into the row's next {@link Elements}. Immutable.
+ *
+ * <p>Such a row is a set of <b>elements</b>, each a value with its field and the stamp of its
+ * write. A field that is a set has elements for its members. A counter, maximum or minimum is
+ * <b>running</b>: it has one element for each region. Any other field is <b>plain</b>, and shows
+ * its element with the greatest stamp.
  *
  * <p>An edit is a list of changes, each of which can clear a field, remove values from it, and add
  * values. An assignment clears the field and adds the new value. Adding 2 to a counter only adds a

@@ -69,7 +69,9 @@ public final class ConfirmationRounds<W> {
 
   private final Supplier<Membership> newestMembers;
   private final int waitersMax;
+  /** The members that the running round has asked, and that have not answered yet. */
   private final Set<MemberId> awaited = new HashSet<>();
+  /** The members that the running round asks only if the first ones are slow or behind. */
   private final Set<MemberId> unasked = new TreeSet<>();
   /**
    * The members that have reported the leader's term in the running round. Between rounds, it keeps

@@ -25,13 +25,14 @@ sealed interface MemberStep {
   record Transfer(MemberId to) implements MemberStep {}
 
   /**
-   * The members of the group as its leader sees them.
+   * The members of the group as its leader sees them. A member that is neither answering nor silent
+   * is not in contact with this leader at all.
    *
    * @param all the members, the leader included; their last change is committed
    * @param answering those that answered recently, the leader included
-   * @param silent those that did not
+   * @param silent those that the leader is in contact with, but that did not answer recently
    * @param latecomers those that this leader has added or found silent, the most recent one last.
-   *     They may still be applying what they have missed
+   * They may still be applying what they have missed
    */
   record View(
       MemberId leader,

@@ -54,6 +54,10 @@ public final class LogRewrite {
     }
   }
 
+  /**
+   * Rewrites the segments of one log, including the old ones that a prefix in their names hides
+   * from Ratis. Damaged segments that a repair has set aside are deleted instead.
+   */
   private static void rewriteLog(Path log, Function<ByteBuffer, byte[]> entries)
       throws IOException {
     Path temporary = log.resolve(LogFiles.TEMPORARY);

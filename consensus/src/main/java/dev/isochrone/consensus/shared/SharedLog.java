@@ -32,9 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Raft group for several state machines, such as the partitions on the same nodes. While two
- * entries are in flight, the proposals of all state machines wait and then share the next entry, in
- * which each has a section. First {@link #add} all state machines, then {@link #start} the log. In
- * this class, a "member" is one of these state machines, with a number that identifies it.
+ * entries are in flight, the proposals of all state machines wait and then share the next entry.
+ * First {@link #add} all state machines, then {@link #start} the log. In this class, a "member" is
+ * one of these state machines, with a number that identifies it. A <b>part</b> is a proposal for
+ * one state machine, and a <b>section</b> is the part's form in the entry. A proposal can name
+ * several state machines as its "sharers", and then has a part for each, all in the same entry.
  *
  * <p>The log can be purged only up to the lowest checkpoint of its state machines, so each must
  * propose something from time to time, even if it has nothing to do.
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A <b>fork</b> is a state machine that gets its first state from another one, when that one
  * applies an entry. The child of a split is a fork. Until it has that state, it is <b>unborn</b>:
  * it proposes nothing, and skips its entries. So it can be added while the log runs.
+ *
+ * <p>State machines can move to a new log: {@code leave} proposes the entry that ends their use of
+ * this log, and the new log then takes them over with {@code adopt}.
  *
  * <p>The <b>founder</b> is the state machine that has the log's number and is no fork. While it is
  * alone, its entries are <b>plain</b>: they have no sections, as in earlier releases.
@@ -69,6 +74,9 @@ public final class SharedLog {
 
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // guarded by this
   private int inFlight; // guarded by this
+  /**
+   * The entry from {@code leave} until it is proposed, which happens before any waiting proposal.
+   */
   private @Nullable SharedEntry nextLeaving; // guarded by this
 
   /** A proposal for these state machines, which no entry has taken yet. */

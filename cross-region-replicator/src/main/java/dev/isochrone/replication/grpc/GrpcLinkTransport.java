@@ -19,11 +19,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Opens replication streams to the servers of peer regions over gRPC. The owner of the channels
- * configures keep-alive and limits and shuts them down.
+ * Opens replication streams to the servers of peer regions over gRPC. Links to the same server
+ * share one stream, if all servers accept that. The owner of the channels configures keep-alive and
+ * limits and shuts them down.
  *
- * <p>A refusal names the leader by node id and client port. The transport finds the server port by
- * the node id, among the servers of the region.
+ * <p>A peer's server that does not lead the link's partition refuses, and names the leader by node
+ * id and client port. The transport finds the leader's server port by the node id, among the
+ * servers of the region.
  */
 public final class GrpcLinkTransport implements LinkTransport {
   /** Notified of the bytes that links send. Called on the links' threads; must not block. */

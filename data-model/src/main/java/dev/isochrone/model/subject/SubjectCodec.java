@@ -8,10 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes subjects.
+ * Encodes subjects: sets of rows with an encryption key of their own. A subject has its name, its
+ * <b>scopes</b>, the URI of the outside key that protects its key, and its key in encrypted form. A
+ * scope names a table, and has a <b>selector</b> that says which of its rows belong to the subject.
  *
  * <p>A selector is empty for all rows, or the first 16 bytes of SHA-256 over {@code u32 table id}
- * and the key's first component; with a locality (level 4), its first two.
+ * and the key's first component. In a table with a locality (format level 4), it covers the first
+ * two components, because the first one is the home.
  */
 public final class SubjectCodec {
   private static final int FORMAT = 1;

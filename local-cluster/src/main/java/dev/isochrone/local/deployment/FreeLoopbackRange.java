@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.random.RandomGenerator;
 
-/** Reserves an unused part of the loopback network, 127.N.0.0. */
+/**
+ * Reserves an unused part of the loopback network, 127.N.0.0, so that several clusters on one
+ * machine can use the same ports.
+ */
 public final class FreeLoopbackRange {
   private static final int FIRST = 10;
   private static final int LAST = 250;

@@ -32,6 +32,11 @@ import java.util.stream.Stream;
  * preview shows: for each table the new homes, the number of rows, and up to which time a lost
  * region's writes survive. Pure.
  *
+ * <p>A region departs in one of two ways. In a <b>planned</b> removal it still runs, and sends its
+ * last changes. If it is declared <b>lost</b>, the others take nothing more from it; its departure
+ * is then "sealed". The <b>survivors</b> are the regions with rows that are not lost, so they
+ * include a region whose removal is planned.
+ *
  * @param directory as it will be once the departure has begun
  * @param departing a region with partitions
  * @param nodes those that answered
@@ -159,6 +164,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
     return directory.departure(region.region()).filter(Departure::isSealed).isPresent();
   }
 
+  /** Whether the region is lost or failed over. */
   private boolean isSilenced(RegionEntry region) {
     return isLost(region) || directory.overrides().versions().isFailedOver(region.region());
   }
@@ -176,6 +182,11 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         .toList();
   }
 
+  /**
+   * The preview for one table. It has two counts: the rows that the departing region wrote, and the
+   * rows whose writer is no longer in the directory. A lost region can't count, so the holders of
+   * its rows do.
+   */
   private RemovalPreview.TableChange change(TableSpec table, List<Region> newHomes) {
     List<RegionEntry> counting = isLost(departing) ? holders(table, departing) : List.of(departing);
     return new RemovalPreview.TableChange(

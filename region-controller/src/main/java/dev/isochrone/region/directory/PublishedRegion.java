@@ -8,9 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a region has published to the global directory.
+ * The partitions and nodes of a region, as the whole cluster knows them. Each region manages these
+ * in a directory of its own, the region directory, and publishes them to the global directory.
  *
- * @param version version of the region directory at that time
+ * @param version the version of the region directory when this was published
+ * @param layout the region's partitions, and the nodes that store them
  * @param nodes without Raft endpoints, which are used only inside the region
  */
 public record PublishedRegion(long version, Layout layout, SortedMap<NodeId, NodeEntry> nodes) {

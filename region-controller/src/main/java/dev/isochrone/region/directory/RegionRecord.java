@@ -8,8 +8,10 @@ import java.util.Optional;
  * A region in the global directory.
  *
  * @param origin origin of its current incarnation
- * @param published empty before its partitions are placed
- * @param joinedLater whether the others served their rows before it joined, and do not wait for it
+ * @param published its partitions and nodes, as its own controllers have last reported them; empty
+ * before its partitions are placed
+ * @param joinedLater whether the other regions served their rows before it joined, and do not wait
+ * for it
  */
 public record RegionRecord(
     RegionSpec spec, Origin origin, Optional<PublishedRegion> published, boolean joinedLater) {

@@ -43,7 +43,8 @@ final class LeaderRounds {
   /**
    * What a step works with.
    *
-   * @param ledger that of the present term
+   * @param ledger what this leader knows of leases in its present Raft term: when each region has
+   * last renewed its lease, and which regions get no more. Each term begins with a new ledger
    */
   record Round(GlobalDirectoryState state, LeaseLedger ledger, long nowNanos) {}
 
@@ -102,8 +103,9 @@ final class LeaderRounds {
   }
 
   /**
-   * Call it regularly, so that a new leader knows how long its election took, and so that a leader
-   * gets its upkeep even if no renewal reaches it.
+   * Call it regularly. On a follower, it notes that another controller leads, so that a new leader
+   * knows how long its election took. On a leader, it starts a round if no step has arrived for the
+   * length of a lease, so that the upkeep runs even if no node asks to renew its lease.
    */
   void tick() {
     LeasePolicy policy = controlPlane.global().leases();

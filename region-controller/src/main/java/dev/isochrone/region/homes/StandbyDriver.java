@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
  * Replaces standbys that are away or behind, while this controller leads the global directory.
  * Commits over regions wait for the standbys, so they fail until such a standby is replaced.
  *
- * <p>Ten times within the patience, it surveys the nodes, lets a {@link StandbyPolicy} choose for
- * each region, and proposes the choices if they have changed. Thread-safe; never blocks.
+ * <p>The directory has a <b>choice</b> for each region: the regions that its failover avoids as
+ * heirs. The standbys follow from that. Every tenth of the {@code patience}, by default each
+ * second, this class asks the nodes for their status, lets a {@link StandbyPolicy} choose for each
+ * region, and proposes the choices if they have changed. Thread-safe; never blocks.
  */
 public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
   /**
@@ -85,6 +87,11 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
     LOG.info("the choices of standbys are {}", controlPlane.global().homes().versions().standbys());
   }
 
+  /**
+   * Asks the nodes for their status. While a choice is changing from one standby to the next, it
+   * asks all nodes for their full status. Otherwise a small status suffices, from each region's
+   * speaker, or from all nodes of a region that has no speaker.
+   */
   private CompletableFuture<List<NodeStatus>> survey(Directory directory) {
     if (directory.overrides().versions().standbys().values().stream()
         .anyMatch(StandbyChoice::isChanging)) {

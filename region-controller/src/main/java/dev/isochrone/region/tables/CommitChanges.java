@@ -29,7 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the steps of a {@linkplain dev.isochrone.region.tables staged commit}. Pure functions.
+ * Applies the steps of a {@linkplain dev.isochrone.region.tables staged commit} to the global
+ * directory. The gateway sends each step as a command, which may come late or twice. Pure
+ * functions.
  *
  * <p>The gateway closes tables, and uploads its rows into hidden tables ({@code Stage}). A commit
  * with patches is then <b>decided</b>, after which it can't fail, and the gateway writes the
@@ -46,7 +48,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A <b>part</b> ({@code Open}) is the share of one table in the commit: the closed table, its
- * hidden table, or both.
+ * hidden table, or both. Its role says what the hidden table is: a {@code NEW} table, a {@code
+ * REPLACEMENT} that takes the closed table's place, or a {@code PATCH} with changes to it. A {@code
+ * CLOSED} part has no hidden table. A part with a lock holder <b>stays open</b>: other transactions
+ * may still write its table.
+ *
+ * <p>The gateway numbers its changes to the set of tables. {@code OpenCommit.step} is the last one
+ * applied, and a command's {@code after} names the step on which it builds.
  */
 public record CommitChanges(GlobalDirectoryState state, String id) {
   private static final Refusal ENDED =
@@ -66,6 +74,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     ROLLED_BACK
   }
 
+  /**
+   * The commit's phase. An ended commit has left the directory, and its outcome is known only while
+   * it is among the recent requests, where {@code end} has put it.
+   */
   public Phase phase() {
     OpenCommit commit = state.commits().byId().get(id);
     if (commit == null) {
@@ -272,6 +284,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     Set<Integer> ids = new HashSet<>(change.dropped());
     change.changed().forEach(table -> ids.add(table.id()));
     List<TableSpec> affected = state.sqlTables().inUse(ids);
+    // An id that is not in use belongs to a dropped table, which the commit would undrop.
     if (affected.size() < ids.size()) { // A kept table can be purged at any time.
       throw Refusal.of(
               RefusalCode.NOT_SUPPORTED,
@@ -357,6 +370,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         });
   }
 
+  /**
+   * Takes a decided commit back to {@code PATCHING}. It raises the step, so that a late seal of the
+   * earlier patching is ignored.
+   */
   private static void unseal(GlobalDraft next, String id, OpenCommit decided) {
     mark(next, id, part -> part.withSeal(Optional.empty()));
     int fence = next.homes.versions().current();
@@ -407,6 +424,9 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         .forEach(part -> ClosedTables.mark(next.tables, change.apply(part)));
   }
 
+  /**
+   * Whether the fence that a command names as ended is the commit's present one. 0 means no fence.
+   */
   private static boolean isFenced(OpenCommit commit, int fence) {
     return fence > 0 && fence == commit.fence();
   }

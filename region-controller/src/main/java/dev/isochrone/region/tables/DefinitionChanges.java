@@ -33,9 +33,12 @@ import java.util.stream.Stream;
  * <p>The gateway plans a statement on a set of tables, and sends their digest as the <b>basis</b>.
  * If another statement has changed the tables meanwhile, the command is refused as outdated.
  *
- * <p>A change of a table with rows raises the home version. A partition that has frozen it refuses
- * what an older directory routed, and a node with the newer one commits no transaction that used
- * the former definition.
+ * <p>A change of a table with rows raises the home version. A partition that has frozen that
+ * version refuses writes that an older directory has routed. A node with the newer directory
+ * commits no transaction that used the former definition.
+ *
+ * <p>A table's <b>links</b> are the names of its owner, as an index has one, and of the parents to
+ * which its foreign keys refer. They have nothing to do with the links between regions.
  */
 final class DefinitionChanges {
   static final Refusal OUTDATED =
@@ -45,7 +48,10 @@ final class DefinitionChanges {
   private final DefinitionCommand command;
   private final Map<Integer, TableSpec> inUse;
 
-  /** Whether the command may sum up several statements. */
+  /**
+   * Whether the format level lets one command sum up all statements of a transaction. Such a
+   * command may give a name that it frees to another table.
+   */
   private final boolean isTransaction;
 
   DefinitionChanges(GlobalDirectoryState state, DefinitionCommand command) {
@@ -56,6 +62,8 @@ final class DefinitionChanges {
   }
 
   CommandResult<GlobalDirectoryState> apply() {
+    // A repeated command changes nothing. Its request id is remembered below, like that of a
+    // request that has created a table.
     if (state.numbers().tableCreatedBy(command.requestId()).isPresent()) {
       return CommandResult.done(state);
     }
@@ -146,6 +154,10 @@ final class DefinitionChanges {
     return command.changed().stream().filter(table -> findKept(table).isEmpty()).toList();
   }
 
+  /**
+   * Finds the dropped table with this id, if the directory still keeps it. A command undrops a
+   * table by listing it among its changed tables.
+   */
   private Optional<TableSpec> findKept(TableSpec wanted) {
     return Optional.ofNullable(state.tables().get(Dropped.keptName(wanted.id())))
         .filter(table -> table.dropped().isPresent() && new DroppedTables(state).keepsAll());
@@ -208,6 +220,8 @@ final class DefinitionChanges {
   private GlobalDirectoryState create(GlobalDirectoryState before) throws RefusedException {
     List<TableSpec> tables = new ArrayList<>();
     for (TableSpec table : command.created()) {
+      // SQL may have reserved an id by which it already knows the new table, its "first id". 0
+      // means none. The table's real id is the next number of the directory.
       int firstId = isTransaction ? table.load().firstId() : 0;
       tables.add(
           NewTables.first(

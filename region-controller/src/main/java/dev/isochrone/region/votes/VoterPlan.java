@@ -23,8 +23,9 @@ public final class VoterPlan {
   /** The fewest votes of which one may fail. */
   private static final int VOTES_MIN = 3;
 
-  /** A controller's claim to a vote, the best first. */
+  /** A controller's claim to a vote. Earlier constants are preferred. */
   public enum Claim {
+    /** It has a vote, and is not lost. */
     VOTES,
     /** It has no vote, and answers. */
     IS_READY,

@@ -12,10 +12,11 @@ import io.grpc.ServerInterceptors;
 import java.util.Optional;
 
 /**
- * The caller of a port for servers, for an audit record.
+ * Says who has made a gRPC call to the port on which servers call each other, so that an audit
+ * record can name the caller.
  *
- * @param principal the name in its certificate; empty without TLS
- * @param address its IP address
+ * @param principal the name in the caller's certificate; empty without TLS
+ * @param address the caller's IP address
  */
 public record InternalCaller(String principal, String address) {
   public static final InternalCaller NONE = new InternalCaller("", "");

@@ -9,8 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What all sources say about one chain: which records they have, and the hash of each. It takes 16
- * bytes for each record. Not thread-safe.
+ * Collects what all sources say about one chain of the audit log, so that a verifier can find
+ * changed and missing records. A <b>chain</b> is the numbered records of one node, each of which
+ * has the hash of the record before. A <b>source</b> is an export, a copy of the node's files, or a
+ * running node.
+ *
+ * <p>This class knows which records the sources have, and the hash of each. It takes 16 bytes for
+ * each record. Not thread-safe.
  */
 final class ChainEvidence {
   private static final int PAGE = 256;
@@ -25,8 +30,8 @@ final class ChainEvidence {
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
   /**
-   * The records at which the chain may begin: record 1, and each record before which the size limit
-   * has removed all others.
+   * The records at which the chain may begin: record 1, and each record before which the node has
+   * removed all others to keep its audit log within its size limit.
    */
   private final Set<Long> beginnings = new HashSet<>(Set.of(1L));
 
@@ -43,6 +48,10 @@ final class ChainEvidence {
     return page[at] == high && page[at + 1] == low;
   }
 
+  /**
+   * Notes that a source has this record, and joins the ranges before and after it. Only {@code
+   * agrees} notes hashes.
+   */
   void add(AuditRecord record) {
     record.entry().firstKept().ifPresent(beginnings::add);
     long sequence = record.sequence();

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TLS settings in a server's configuration file. Paths are relative to the configuration file.
  *
- * @param ca authorities of servers
+ * @param ca the certificate authorities of servers
  * @param cert the server's certificate
  * @param key the server's private key
- * @param clientCa authorities of clients; absent: the same as {@code ca}
- * @param serverNames see {@link TlsConfig}
+ * @param clientCa the certificate authorities of clients; absent: the same as {@code ca}
+ * @param serverNames the alternative names in certificates by which servers recognise each other;
+ * {@code *} is a wildcard
  * @param crl lists of revoked certificates
  */
 public record TlsPart(

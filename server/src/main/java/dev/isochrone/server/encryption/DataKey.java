@@ -22,7 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An unwrapped key of a region: a Tink keyset with one key for HKDF. Thread-safe.
+ * A key with which a region encrypts its data: a Tink keyset with one key for HKDF. This class
+ * holds it in the clear. For storage it is <b>wrapped</b>, that is, encrypted by a {@code
+ * WrappingKey} outside the cluster. Thread-safe.
  *
  * <p>AES-GCM with random nonces may encrypt 2^32 messages under one key, and a busy region writes
  * that many in a day. So each process encrypts with a derived subkey whose number it draws at

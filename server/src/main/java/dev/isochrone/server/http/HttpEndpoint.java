@@ -64,13 +64,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves pages over HTTP, one for each connection. Thread-safe.
+ * Serves pages over HTTP, one request for each connection. Thread-safe.
  *
- * <p>With TLS, callers must present a certificate, except for the open pages of {@link #listen}.
- * These are for a kubelet or a load balancer, which have no certificate.
+ * <p>With TLS, callers must present a certificate, except for the <b>open</b> pages of {@link
+ * #listen}. These are for a kubelet or a load balancer, which have no certificate.
  *
- * <p>Other callers can't lock them out: no thread waits for a caller, a new connection replaces the
- * oldest one at the limit, and open pages don't queue behind other pages.
+ * <p>Other callers can't lock those two out: no thread waits for a caller, a new connection
+ * replaces the oldest one at the limit, and open pages don't queue behind other pages.
  */
 public final class HttpEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
@@ -187,7 +187,9 @@ public final class HttpEndpoint implements AutoCloseable {
     // Bypasses TLS, which would wait until the caller takes its last message.
     Runnable abort = () -> connection.unsafe().close(connection.voidPromise());
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    // Each connection counts as silent, because a caller can also be slow to take its answer.
+    // The limit makes room by closing the oldest "silent" connection, normally one that has sent no
+    // byte yet. Here each connection counts as silent until it closes, because a caller can also be
+    // slow to take its answer.
     if (!limit.admit(/* spoken= */ closed, closed, abort)) {
       abort.run();
       return;

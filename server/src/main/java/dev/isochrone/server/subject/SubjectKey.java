@@ -19,8 +19,9 @@ import dev.isochrone.server.encryption.WrappingKeyException;
 import java.security.GeneralSecurityException;
 
 /**
- * A subject's data key, for AES-SIV (RFC 5297). The cipher is deterministic, because a session
- * recognises a repeated write by its bytes. Thread-safe.
+ * The key that encrypts the rows of one subject, with AES-SIV (RFC 5297). It is stored
+ * <b>wrapped</b>, that is, encrypted by a key outside the cluster. The cipher is deterministic,
+ * because a client's session recognises a repeated write by its bytes. Thread-safe.
  */
 public final class SubjectKey {
   private static final int KEY_BYTES = 64;
@@ -66,6 +67,9 @@ public final class SubjectKey {
     return new SubjectKey(subject, wrapping.unwrap(wrapped.shared(), context(subject)));
   }
 
+  /**
+   * The associated data of the wrapping, which keeps a wrapped key from serving another subject.
+   */
   static byte[] context(long subject) {
     return new ByteWriter().string("isochrone subject").u64(subject).toArray();
   }

@@ -20,7 +20,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reads the replicas of one region from disk. Not thread-safe. */
+/**
+ * Reads the replicas of one region from the disks of its stopped nodes, so that a drill can compare
+ * their logs and rows. Replicas stop at different positions, so a copy of each replica's state
+ * first applies the rest of the partition's most complete log. Call {@code read} first. Not
+ * thread-safe.
+ */
 final class RegionDiskReader {
   /**
    * The order in which Raft compares the logs of candidates: the greatest log contains all

@@ -24,9 +24,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests that {@code isochrone status} tells an operator the truth. This class polls {@code status}
- * during a round of the random operator, and repairs the cluster by the steps that {@code status}
- * names, and by no others.
+ * Tests that {@code isochrone status} tells an operator the truth. In a <b>round</b> of the random
+ * operator, several <b>stories</b> run at once, each a list of faults and commands. This class
+ * polls {@code status} while they run ({@code watchStories}). Afterwards it repairs the cluster
+ * ({@code recover}) by the steps that {@code status} names, and by no others.
  *
  * <p>The round fails with {@code Broken} if a server ends by itself, if requests are refused for a
  * minute while {@code status} finds no problems, or if the named steps don't make the cluster

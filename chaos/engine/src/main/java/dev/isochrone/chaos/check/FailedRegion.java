@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 /**
  * What the checkers know about a region that was failed over, and has come back since.
  *
+ * @param origin the number of the region's origin, which its versions carry
  * @param epoch the home epoch that the failover gave to its rows
  * @param orderedNanos when the failover was ordered
  * @param fencedNanos from when on the region is fenced: it must not serve requests that begin later
@@ -18,8 +19,8 @@ public record FailedRegion(
     String name, int origin, int epoch, Preview preview, long orderedNanos, long fencedNanos) {
 
   /**
-   * What the failover's preview said about one table. The preview <em>names</em> the writes that
-   * may be lost.
+   * What the failover's preview, which the operator sees beforehand, said about one table. The
+   * preview <em>names</em> the writes that may be lost: all of the region's writes after a time.
    *
    * @param lostAfter the region's writes after this time may be lost
    * @param count the writes that the heir lacked; empty unless the region could count all of them

@@ -38,8 +38,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Works out what erasures change in a restore, so that erased data does not come back. Call {@code
- * make} once, and then read the backup's files through {@code read}. Used by one thread.
+ * Works out what erasures change in a restore, so that erased data does not come back. The restore
+ * brings back the rows as of one <b>moment</b>, and the backup still has the rows that were erased
+ * later. Call {@code make} once, and then read the backup's files through {@code read}. Used by one
+ * thread.
  *
  * <p>The restore leaves out erased rows and their index entries. Materialized views of their tables
  * come back without rows.
@@ -48,6 +50,9 @@ import java.util.Set;
  * deleted before it. Other children of an erased row are <b>detached</b> if their foreign key says
  * so: the key is set to null. Otherwise they stop the restore. For example, erasing a customer
  * leaves out the customer's orders, and detaches the users whom the customer has invited.
+ *
+ * <p>An <b>orphan</b> is a saved child of an erased row. It is <b>living</b> if it exists at the
+ * moment, and <b>adopted</b> if it got another parent afterwards, so that no erasure has taken it.
  */
 final class ErasurePlan {
   private final Erasures erasures;
@@ -75,6 +80,7 @@ final class ErasurePlan {
   /** The tables in which the plan removes or changes rows that no erasure record names. */
   private final Set<Table> shortened = new HashSet<>();
 
+  /** Messages for the operator about what the restore has left out or changed. */
   private final Set<String> notes = new LinkedHashSet<>();
 
   /** Creates an empty plan. */
@@ -237,7 +243,10 @@ final class ErasurePlan {
     }
   }
 
-  /** Returns whether it has found all rows. */
+  /**
+   * Computes the later key of each saved row, and leaves out the rows that were erased by it.
+   * Returns false if that is not possible for all rows.
+   */
   private boolean findByLaterKey(TableSpec table, ErasedPrefixes prefixes)
       throws IOException, FormatException {
     boolean hasAll = !partsOf(table).isEmpty();
@@ -254,6 +263,10 @@ final class ErasurePlan {
     return hasAll;
   }
 
+  /**
+   * Leaves out the index entries of a table's erased and detached rows, and computes the new
+   * entries of the detached ones.
+   */
   private void findEntries(Table table) throws IOException, FormatException {
     ErasedRows erased = rowsOf(table.spec());
     for (Index index : table.allIndexes()) {
@@ -278,6 +291,7 @@ final class ErasurePlan {
    */
   private void findSubjects(Table table) throws IOException, FormatException {
     for (Selection.Part part : savedParts(table.spec())) {
+      // A row maps to true if it exists at the moment.
       Map<Key, Boolean> found = reader.rowsOfErasedSubjects(part);
       if (rowsOf(table.spec()).addRows(found.keySet())) {
         cascading.add(table);

@@ -18,9 +18,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The reading phase of one round of a backup. The readers of all open chains take turns on one
- * thread. After each step, a reader says how soon it wants its next turn. A reader that is refused
- * gets no further turn in this round. Not thread-safe.
+ * The reading phase of one round of a backup. A backup works in rounds: it reads rows from the
+ * cluster into memory for a while, and then saves them. It keeps a table as a <b>chain</b>: a
+ * <b>base</b> with all rows as of one moment, followed by the changes from the table's feed.
+ *
+ * <p>The readers of all open chains take turns on one thread. After each step, a reader says how
+ * soon it wants its next turn. A reader that is refused gets no further turn in this round. Not
+ * thread-safe.
  */
 final class Round {
   /** Bounds the memory of a backup, and the size of its files. */
@@ -42,15 +46,17 @@ final class Round {
   private final Map<ChainReader, String> problems = new LinkedHashMap<>();
 
   /**
-   * Gives each reader a first turn, in the order of the list. A reader that the outage blocks gets
-   * a problem instead.
+   * Gives each reader a first turn, in the order of the list. A reader that needs a region which is
+   * away gets a problem instead.
    *
+   * @param outage knows the regions that are away; usually there are none
    * @param onUnreachable runs when a step was slow or has not reached a home. It looks for failed
    * regions, which spares the later readers their timeouts
    */
   Round(List<ChainReader> readers, Outage outage, Runnable onUnreachable, Ticker ticker) {
     this.onUnreachable = onUnreachable;
     this.ticker = ticker;
+    // The first turns are a nanosecond apart and all in the past, so they are due at once.
     long first = ticker.nanos() - readers.size();
     for (ChainReader reader : readers) {
       outage

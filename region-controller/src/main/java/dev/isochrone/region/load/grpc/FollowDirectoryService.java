@@ -12,7 +12,11 @@ import dev.isochrone.wire.cluster.FollowUsersWire;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.wire.traffic.CandidatesWire;
 
-/** {@code isochrone.internal.v1.FollowDirectory}; delegates to {@link FollowRequests}. */
+/**
+ * Serves {@code isochrone.internal.v1.FollowDirectory}: the controllers' side of tables whose rows
+ * move to the regions that use them. It changes a table's settings for that, and lists the
+ * candidates for a move. {@link FollowRequests} does the work.
+ */
 public record FollowDirectoryService(FollowRequests requests) {
 
   /** Adds the methods to the port for servers. */

@@ -7,9 +7,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes a scalar expression for the selected rows of a batch. It gives the same values and
- * errors as {@link Scalar#evaluate}. It has fast loops only for plain cases of values that fit a
- * {@code long}, and leaves all else to that method.
+ * Computes a scalar expression for many scanned rows at once. They come as a <b>batch</b>, and only
+ * its selected rows count: those that have passed all filters so far. The result is a vector with a
+ * value for each of them.
+ *
+ * <p>A kernel gives the same values and errors as {@link Scalar#evaluate}, which computes one row
+ * at a time. It has fast loops only for plain cases of values that fit a {@code long}, and leaves
+ * all else to that method.
  */
 @FunctionalInterface
 public interface Kernel {
@@ -18,7 +22,8 @@ public interface Kernel {
 
   /**
    * Whether kernels can compute these scalars. They can't compute subqueries, which need the
-   * scanned row, and may take long for rows that a page never reaches.
+   * scanned row. A subquery may also take long, and would run for rows of the batch that the reader
+   * never gets to.
    */
   static boolean canRun(List<? extends Scalar> scalars) {
     return scalars.stream().noneMatch(Scalars::hasSubquery);

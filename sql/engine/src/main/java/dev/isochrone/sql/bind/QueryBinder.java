@@ -27,7 +27,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Binds queries: their {@code WITH} clauses, {@code VALUES} and set operations. */
+/**
+ * Binds queries: their {@code WITH} clauses, {@code VALUES} and set operations. To <b>bind</b> is
+ * to turn parsed SQL into a plan, by resolving names, types and functions. The result is a {@code
+ * Rows}: a plan node, and its columns as expressions. A running plan keeps each value in a numbered
+ * <b>slot</b>. {@code project} computes the columns into new slots, and {@code alike} gives the
+ * same columns new slots that another node fills.
+ *
+ * @param binding the state that all binders of the statement share
+ * @param outer the names that are visible around the query
+ */
 public record QueryBinder(Binding binding, Scope outer) {
   private static final int COLUMNS_MAX = 1_664;
 
@@ -124,6 +133,7 @@ public record QueryBinder(Binding binding, Scope outer) {
       return bind(query);
     }
     Rows seed = bind(union.left()).rename(table.name(), table.columns()).project(binding, "");
+    // This slot is no column. Through it, the step finds the rows of the previous round.
     ValueSlot work = binding.slot(Types.VOID, table.name());
     List<Rows> uses = new ArrayList<>();
     Rows step =
@@ -169,6 +179,7 @@ public record QueryBinder(Binding binding, Scope outer) {
         query.body() instanceof Query.SetOperation operation
             ? combine(operation, bind(operation.left()), bind(operation.right()))
             : values((Query.Values) query.body());
+    // ORDER BY can name the result's columns, as if they were those of a table without a name.
     Scope scope =
         outer.with(
             List.of(

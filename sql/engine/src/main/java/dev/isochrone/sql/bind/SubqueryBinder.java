@@ -15,7 +15,13 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Binds the queries within expressions. */
+/**
+ * Binds the queries within expressions: it resolves their names and types, plans them, and returns
+ * a scalar that runs the plan. An {@code Expr.EachRow} is a comparison with each row of a query,
+ * such as {@code a = ANY (SELECT ...)}.
+ *
+ * @param exprs binds the expression around the subquery, whose names the subquery can see
+ */
 public record SubqueryBinder(ExprBinder exprs) {
   Scalar bind(Expr.Subquery subquery) {
     Rows rows = rows(subquery.query());

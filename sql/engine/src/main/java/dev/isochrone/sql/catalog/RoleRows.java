@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** The rows about roles, privileges and policies. */
+/**
+ * Makes the rows of the system catalogs about roles, privileges and policies, such as {@code
+ * pg_roles} and {@code pg_policy}. {@code Visible} has what the session can see.
+ */
 final class RoleRows {
   private RoleRows() {}
 
@@ -34,6 +37,8 @@ final class RoleRows {
     Roles roles = visible.context().authority().roles();
     for (String name : roles.names()) {
       RoleDefinition role = roles.definition(name);
+      // A role that CREATE ROLE has not made is a caller that only the cluster knows. If it counts
+      // as a superuser, it shows with the attributes that this implies.
       boolean isImpliedSuperuser = !role.isDeclared() && roles.isSuperuser(name);
       rows.add()
           .set("oid", Roles.oidOf(name))

@@ -36,9 +36,14 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * One attempt of a statement to change definitions. It wraps a {@link Draft}, finds objects by
- * their names, and collects notices and the work that existing rows need. The {@link Editor} stores
- * the draft afterwards, and does that work.
+ * One attempt of a DDL statement to change definitions. It wraps a {@link Draft}, which has the
+ * changes that are not stored yet. It finds objects by their names, and collects notices and the
+ * work that existing rows need. That work is a <b>validation</b>, which checks or indexes the rows
+ * for a new constraint or index, or a rewrite. The {@link Editor} stores the draft afterwards, and
+ * does that work.
+ *
+ * <p>Every object of SQL, even a view or a function, is stored as a table ({@code TableSpec}) with
+ * an {@code ObjectDefinition}. That table's <b>stored name</b> can differ from the name in SQL.
  *
  * <p>The objects of {@link #schema} are immutable, and each change replaces them. So a {@code
  * Table} from before a change is outdated, and {@code current} returns its new form.
@@ -76,7 +81,10 @@ final class Edit {
     return editor.context().authority();
   }
 
-  /** Says that the statement checks its own permissions, in place of {@link EditRights}. */
+  /**
+   * Says that the statement checks its own permissions, so that {@link EditRights} need not check
+   * who owns the changed objects.
+   */
   void authorize() {
     isAuthorized = true;
   }
@@ -213,6 +221,7 @@ final class Edit {
     return schema().object(spec.name()).orElseThrow();
   }
 
+  /** Creates an object that has only a definition. Its stored table is homed in this region. */
   @CanIgnoreReturnValue
   SqlObject createWithoutRows(TableName stored, String name, ObjectDefinition.Body body) {
     TableSpec.Placement here = Layouts.pinned(store().region());

@@ -77,6 +77,10 @@ final class OnlineRewrites {
   /** The schema before the statement. */
   private final Schema stored;
   private final List<RowRewriter> rewriters = new ArrayList<>();
+  /**
+   * The tables that {@code reserve} has locked against DDL, by id. Before the last round they are
+   * locked exclusively.
+   */
   private final Map<Integer, TableSpec> reserved = new LinkedHashMap<>();
   private final List<Consumer<Editor>> whenClosed = new ArrayList<>();
 
@@ -164,10 +168,18 @@ final class OnlineRewrites {
     rewriters.add(rewriter);
   }
 
+  /**
+   * Puts off work that would keep writers waiting, until the tables are closed and the last round
+   * has ended.
+   */
   void whenClosed(Consumer<Editor> work) {
     whenClosed.add(work);
   }
 
+  /**
+   * Copies the rows, and runs the rounds. Each {@code workspace} call that returns a moment has
+   * uploaded or closed something, and the next round catches up to that moment.
+   */
   private void finish() {
     copiedAt = workspace.beginUploads();
     rewriters.forEach(
@@ -258,6 +270,7 @@ final class OnlineRewrites {
     return keys;
   }
 
+  /** The same foreign key in the schema from before the statement. */
   private Reference storedKey(Reference edited) {
     Table child = stored.table(edited.child().id()).orElseThrow();
     return stored.referencesFrom(child).stream()

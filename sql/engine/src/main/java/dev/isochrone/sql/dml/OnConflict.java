@@ -23,15 +23,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code ON CONFLICT} clause of an insert. {@link Upserts} runs it.
+ * The {@code ON CONFLICT} clause of an insert. {@link Upserts} runs it. For a conflict, it loads
+ * two rows into slots, the variables of the plan, from which {@code values} and {@code conditions}
+ * read them.
  *
  * @param arbiters the unique indexes in which it looks for conflicts. That is PostgreSQL's word,
  * and unrelated to the region that decides on a unique value
  * @param isForAnyIndex whether the clause names neither keys nor a constraint
- * @param target its slots take the row that exists
- * @param excluded takes the row that was to be inserted
- * @param values one for each slot of the target; empty for {@code DO NOTHING}
+ * @param target the table of the insert; its slots take the row that exists
+ * @param excluded the slots that take the row that was to be inserted
+ * @param values the row after {@code DO UPDATE}, one for each slot of the target; empty for {@code
+ * DO NOTHING}
  * @param assigned the positions of the columns that {@code SET} names
+ * @param conditions the {@code WHERE} of {@code DO UPDATE}
  */
 record OnConflict(
     List<Index> arbiters,

@@ -23,10 +23,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Binds the {@code SET} of one update. */
+/**
+ * Binds the {@code SET} of one update: it resolves names and types, and builds the expressions that
+ * compute the new row from the old one. A <b>slot</b> is a variable of the plan. The old row has
+ * one for each of its values.
+ */
 final class SetClause {
   private final Target target;
   private final ExprBinder exprs;
+  /**
+   * The new row, by position. It begins as the old row's slots, so a column that is not assigned
+   * keeps its value.
+   */
   private final List<Scalar> row;
 
   /** For each assigned position, whether only elements of it are assigned. */

@@ -35,6 +35,10 @@ public record Append(
     return inputsOf(expectedPartitions(run));
   }
 
+  /**
+   * The partitions that a run may open. Only the conditions that need neither a row nor a user's
+   * function count, because only they can be evaluated before the run.
+   */
   Set<Table> expectedPartitions(Execution run) {
     try {
       return choice.ahead().choose(value -> value.evaluate(run));

@@ -10,8 +10,9 @@ import dev.isochrone.sql.plan.Stage;
 import java.util.List;
 
 /**
- * Returns the rows for which all conditions are true. If it runs for each row of a join, {@link
- * Rescans} may replace the repeated reads of its input by a hash table.
+ * A plan node that returns the rows of its input for which all conditions ({@code scalars}) are
+ * true. A join may open it again for each row of its other side. If it then keeps rejecting the
+ * same rows, {@link Rescans} may replace the repeated reads of its input by a hash table.
  */
 public record Filter(Node input, List<Scalar> scalars) implements Stage {
   public static Node of(Node input, List<Scalar> conditions) {

@@ -25,20 +25,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the rows of its input in a hash table, which it builds once in a run. Each cursor returns
- * the rows whose keys equal the current values. This is the right side of a hash join, and turns a
- * correlated subquery into such a join.
+ * Keeps the rows of its input in a hash table, which it builds once in each run of the plan. A join
+ * opens this node for each row of its other side, the <b>outer row</b>. The cursor then returns
+ * that row's <b>partners</b>: the rows whose {@code keys} equal the outer row's {@code values}.
+ * This is the right side of a hash join, and turns a correlated subquery into such a join.
  *
- * <p>If the outer rows are few, it sees them all ahead, and builds a <b>narrow</b> table with only
- * their partners. For that it adds a <b>key filter</b>, {@code key = ANY (...)}, to its scan. A
- * search for any other key builds the whole table.
+ * <p>If the outer rows are few, the join shows them all ahead ({@code prefetch}), and this node
+ * builds a <b>narrow</b> table with only their partners. For that it adds a <b>key filter</b>,
+ * {@code key = ANY (...)}, to its scan. A search for any other key builds the whole table.
  *
- * @param input reads no outer slot
+ * @param input reads no value of the outer row
  * @param keys expressions over the input's rows
  * @param values expressions over the outer row, one for each key
  * @param outputs those of the input that its keys or later nodes read
  * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the
- * bottom of the input
+ * bottom of the input; 0 for no narrow table
  */
 public record Probe(
     Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)

@@ -207,6 +207,9 @@ final class WindowPartition {
    * Finds an end of a {@code RANGE} frame with an offset. If {@code after} is 0, that is the first
    * row that does not sort before the bound's value. If it is 1, it is the first row that sorts
    * after the value.
+   *
+   * <p>Such a bound has three operands: the offset, the sort key's value at the bound, and the sort
+   * key in the type of that value.
    */
   private int search(WindowCall.Bound bound, int row, int after) {
     Object limit = evaluate(row, bound.operands().get(1));

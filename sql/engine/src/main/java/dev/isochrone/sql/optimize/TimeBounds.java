@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Lets an index serve a comparison that converts its {@code date} or {@code timestamp} column, as
  * {@code run_at < now()} does. The conversion would hide the column from its indexes. So this class
  * converts the other value to the column's type instead, and derives bounds from that. The bounds
- * may be a little wide.
+ * may be a little wide, because the time zone's offset from UTC can change around that value.
  */
 final class TimeBounds {
   /** More than any zone has changed its clocks at once. */
@@ -26,6 +26,11 @@ final class TimeBounds {
 
   private TimeBounds() {}
 
+  /**
+   * Derives bounds for the bare column from a comparison whose {@code own} side is the converted
+   * column: one bound for an inequality, and two for an equality. Empty for a comparison of another
+   * form.
+   */
   static Stream<Comparison> impliedBy(Comparison found) {
     if (!(found.own() instanceof Scalar.Conversion cast)
         || !isWidening(cast.operand().type(), cast.type())

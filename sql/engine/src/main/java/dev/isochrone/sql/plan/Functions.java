@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the functions of users for one {@link Context}. */
+/**
+ * Runs the functions that users have created with {@code CREATE FUNCTION}, for one {@link Context}.
+ */
 public interface Functions {
   /** An error in the body of a function. The line is 0 unless it is one of PL/pgSQL. */
   record BodyError(int line, SqlException error) {}
@@ -41,6 +43,10 @@ public interface Functions {
   /** False if a call certainly reads and writes no table. */
   boolean usesTables(UserFunction function);
 
-  /** How many statements of volatile functions have named a table so far. */
+  /**
+   * How many statements of volatile functions have named a table so far. A write compares the count
+   * before and after it calls functions, to learn whether one of them has used the written table,
+   * and so may have missed rows that are not written yet.
+   */
   long useCount(Table table);
 }

@@ -8,11 +8,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command returns.
+ * What a statement of SQL returns: its rows, and PostgreSQL's command tag, such as {@code UPDATE
+ * 3}.
  *
+ * @param rows may be computed only while the caller reads them
  * @param verb the command tag without its count, such as {@code INSERT 0}
- * @param count the rows that it has written; empty for a query, whose returned rows count
- * @param homes where its remaining rows may have to be read
+ * @param count the rows that it has written; empty for a query, whose tag counts the returned rows
+ * @param homes the home regions that may have to be read for the remaining rows. Before the first
+ * rows of a long query go to the client, the engine uses them to make the rest of the query safe
+ * from conflicts
  */
 public record Result(
     Iterator<@Nullable Object[]> rows,

@@ -8,7 +8,11 @@ import dev.isochrone.sql.syntax.EmbeddedSql;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plans and runs the statements of functions. */
+/**
+ * Plans and runs the SQL statements in the bodies of users' functions. The code that interprets a
+ * body reaches the session through this interface. A {@code Frame} holds the variables of one call
+ * of a function.
+ */
 public interface Host {
   /** A planned statement. */
   interface Plan {
@@ -19,9 +23,10 @@ public interface Host {
     Map<Table, Boolean> tables();
 
     /**
-     * Runs it, and keeps its first rows.
+     * Runs the statement, and keeps up to {@code rowsMax} of its rows.
      *
-     * @param isVolatile whether it sees the writes so far; otherwise it has its caller's snapshot
+     * @param isVolatile whether the function is {@code VOLATILE}. Then the statement sees the
+     * writes so far; otherwise it has its caller's snapshot
      */
     Returned run(Frame frame, long rowsMax, boolean isVolatile);
   }
@@ -32,6 +37,11 @@ public interface Host {
   /** Runs the body of a function with its settings and its role. */
   void runAs(UserFunction function, Runnable body);
 
-  /** Returns the error of the work, after undoing it. Throws those that no handler may catch. */
+  /**
+   * Runs the body of a block that has {@code EXCEPTION} handlers. If the body fails, this undoes it
+   * and returns the error; empty if it succeeds. It throws the errors that no handler may catch.
+   *
+   * @param isVolatile whether the function is {@code VOLATILE}, and so may write
+   */
   Optional<SqlException> tryWork(boolean isVolatile, Runnable work);
 }

@@ -18,14 +18,24 @@ import dev.isochrone.sql.type.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes some columns of stored rows, and skips the others. It needs no schema. Immutable. */
+/**
+ * Decodes some columns of stored rows, and skips the others. A stored row is a key and a document
+ * of named fields. The reader needs no schema, because each column's {@code Source} says where its
+ * value is. Immutable.
+ */
 public final class ColumnReader {
-  /** Where and how a column is stored. The names are part of the format of fragments. */
+  /**
+   * Where and how a column is stored. The names must not change, because they are part of the
+   * encoded plans (fragments) that nodes send to each other.
+   */
   public enum Form {
+    /** A component of the key. */
     KEY,
+    /** A field of the document. */
     FIELD,
     /** A list or map that was declared outside SQL, and is shown as {@code jsonb}. */
     JSON_FIELD,
+    /** The whole document, shown as JSON. */
     DOCUMENT,
     /** The whole key, which follows the columns of a row. */
     ROW_KEY
@@ -35,7 +45,8 @@ public final class ColumnReader {
    * The place of one column.
    *
    * @param keyPart its position in the key, if it is there
-   * @param missing see {@link SqlColumn#missing}
+   * @param missing the value of rows that lack the field, because they were written before the
+   * column was added
    */
   public record Source(Type type, Form form, int keyPart, String field, Value missing) {
     /**
@@ -85,7 +96,10 @@ public final class ColumnReader {
     return Bytes.wrap(source.field().getBytes(UTF_8));
   }
 
-  /** The values of all columns. Throws {@link LargeValueException} if it needs chunks. */
+  /**
+   * The values of all columns. Throws {@link LargeValueException} if it meets a large value, which
+   * is stored in further rows (chunks) that the caller must read first.
+   */
   public @Nullable Object[] read(RowBytes row) throws FormatException {
     int[] offsets = new int[finder.size()];
     finder.find(row.array(), row.from(), row.to(), offsets, 0);

@@ -85,7 +85,10 @@ public final class HomeKeys {
     return stored.with(0, new KeyPart.Text(home));
   }
 
-  /** A copy of a row for another home. */
+  /**
+   * A copy of a row for another home. A row has its home twice: in a column, and in its stored key,
+   * which is the last element of the array.
+   */
   public static @Nullable Object[] withHome(Table table, @Nullable Object[] row, String home) {
     @Nullable Object[] copy = row.clone();
     copy[table.homePosition()] = home;

@@ -31,6 +31,7 @@ public final class PartitionHash {
         && type.rules().isDeterministic();
   }
 
+  /** The hash of a value of the partitioning column, whose remainder chooses the partition. */
   static long of(@Nullable Object value) {
     return value == null ? 0 : hash(bytesOf(value)) + COMBINER;
   }

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A tenant: a row that has a home of its own, and a primary key of one column other than the home
  * column. Such a row can follow its users: the cluster moves it to the region that uses it,
- * together with its descendants.
+ * together with its descendants. To find that region, the cluster counts from where the tenant and
+ * its child rows are written.
  *
- * @param key the stored one: the home and the id
+ * @param key the row's stored key, which has the name of its home and then its id
  */
 public record Tenant(Table table, Key key) {
   /**

@@ -8,7 +8,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a statement of READ COMMITTED again after a conflict, within its transaction. */
+/**
+ * Runs a statement of READ COMMITTED again after a conflict, within its transaction. At this level,
+ * a client should not see a conflict with a concurrent commit. So this class undoes the attempt's
+ * writes and locks, and runs the statement on a newer snapshot. A conflict comes either from the
+ * engine itself, or as a refusal from the cluster.
+ */
 final class Attempts {
   /**
    * Limits all repeats. It is high because each ordinary repeat follows the commit of another
@@ -32,7 +37,10 @@ final class Attempts {
     this.context = context;
   }
 
-  /** Call it before each use of the transaction. */
+  /**
+   * Call it before each use of the transaction. The statement's first use marks the point to which
+   * a repeat returns.
+   */
   void onUse(SqlTransaction used) {
     if (isRunning && transaction == null) {
       transaction = used;
@@ -71,7 +79,13 @@ final class Attempts {
     }
   }
 
-  /** See {@link Snapshot#pin}. */
+  /**
+   * Tries to make the rest of a query safe from conflicts, and returns whether it is. A query can't
+   * be repeated once rows have gone to the client, so it calls this before. {@link Snapshot#pin}
+   * then keeps the snapshot fixed in the regions that the query has read.
+   *
+   * @param homes the regions that the rest of the query may read
+   */
   boolean pinSnapshot(Supplier<Set<Region>> homes) {
     return transaction == null || transaction.snapshot().pin(homes);
   }

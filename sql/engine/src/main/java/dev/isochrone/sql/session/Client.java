@@ -8,8 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other end of a session. Its calls block while the client is slow. By default it takes only
- * rows.
+ * The other end of a session of SQL, to which the session sends rows and notices, and with which it
+ * exchanges the data of {@code COPY}. Its calls block while the client is slow. An implementation
+ * needs only {@code row}; the other methods do nothing by default.
  */
 public interface Client {
   /** Sends a row, which may have further elements after its columns. */

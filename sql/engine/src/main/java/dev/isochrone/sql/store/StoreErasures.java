@@ -7,9 +7,17 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 
-/** Erasures with the rights of a store's caller. Calls block, and no transaction undoes them. */
+/**
+ * Lets SQL erase rows and subjects, with the rights of the session's user. Calls block, and a
+ * rollback does not undo them.
+ */
 public interface StoreErasures {
-  /** Erases the rows with these first values of the primary key, and what depends on them. */
+  /**
+   * Erases the rows with these first values of the primary key, and the rows that depend on them.
+   * Returns what that does to each table and materialized view.
+   *
+   * @param isPreview whether to return the effects without erasing anything
+   */
   List<ErasureEffect> erase(TableSpec table, Key values, boolean isPreview);
 
   /**

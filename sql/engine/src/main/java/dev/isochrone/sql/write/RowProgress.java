@@ -7,14 +7,21 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Table;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the client and the node how far a long statement has come with the rows of a table. */
+/**
+ * Tells the client and the node how far a long statement has come with the rows of a table. The
+ * client gets a notice for every 200,000 rows. The node shows the count in its list of running
+ * work.
+ */
 public final class RowProgress implements AutoCloseable {
   /** Marks these notices, which must not wait for the end of their statement. */
   public static final String ROUTINE = "progress";
 
   private static final int ROWS_PER_NOTICE = 200_000;
 
-  /** A write of fewer rows is not listed, and a pass over fewer needs no estimate. */
+  /**
+   * A write enters the node's list only from this many rows on. A pass over all rows is listed at
+   * once, and at this count estimates how many rows it has in all.
+   */
   private static final int MANY_ROWS = 5_000;
 
   private final Context context;
@@ -71,7 +78,8 @@ public final class RowProgress implements AutoCloseable {
   }
 
   /**
-   * Rests for a moment if the node has other requests, unless they may be waiting for the session.
+   * Rests for a moment if the node has other requests. It does not rest while the session's locks
+   * keep writers out, because those requests may be waiting for the session.
    */
   public void giveWay() {
     if (work != null && !context.locks().excludesWriters()) {

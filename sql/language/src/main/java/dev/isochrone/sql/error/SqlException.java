@@ -47,8 +47,9 @@ public final class SqlException extends RuntimeException {
   }
 
   /**
-   * The SQLSTATE that the client sees. A function can raise any code, so the engine must decide by
-   * {@code state}, which tells what has really happened.
+   * The SQLSTATE that the client sees. It is that of {@code state}, unless {@code withCode} has
+   * replaced it, as for a user's function that raises a code of its choice. So the engine must
+   * decide by {@code state}, which tells what has really happened.
    */
   public String code() {
     return code;
@@ -72,7 +73,10 @@ public final class SqlException extends RuntimeException {
     return state.code().startsWith("2");
   }
 
-  /** Whether it is a 40001 that a new snapshot may avoid, unlike one that only time can end. */
+  /**
+   * Whether it is a serialization failure (40001) that an immediate retry with a new snapshot may
+   * avoid. It is false if the refusal behind it is of another kind, or asks for a pause.
+   */
   public boolean isConflict() {
     return state == SqlState.SERIALIZATION_FAILURE
         && refusal

@@ -7,7 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses the statements of {@link Control}. */
+/**
+ * Parses the statements of {@link Control}: those that a session runs itself, such as {@code
+ * BEGIN}, {@code SET}, {@code FETCH} and {@code COPY}.
+ *
+ * <p>Of the methods of {@code Tokens}, {@code is} looks at the next tokens, and {@code accept}
+ * consumes them if they match. {@code expect} and {@code require} fail with a syntax error, and
+ * {@code refuse} fails if the tokens of an unsupported feature come next.
+ */
 final class ControlParser {
   private static final Set<String> DISCARDS = Set.of("all", "plans", "sequences", "temp");
   private static final Set<String> VACUUM_OPTIONS =
@@ -181,6 +188,10 @@ final class ControlParser {
         name, in.accept("default") ? List.of() : in.list(Tokens::value), isLocal);
   }
 
+  /**
+   * Reads the value of {@code SET TIME ZONE INTERVAL}. A bare number gets the unit that follows it,
+   * so {@code '2' HOUR} becomes {@code INTERVAL '2 hours'}.
+   */
   private static String zoneInterval(Tokens in) {
     String text = in.string();
     if (in.accept("hour", "to", "minute")) {

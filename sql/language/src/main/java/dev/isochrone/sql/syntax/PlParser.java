@@ -15,9 +15,17 @@ import java.util.function.Supplier;
 
 /**
  * Parses PL/pgSQL. As in PostgreSQL, it first only finds where embedded SQL ends: at a word such as
- * {@code LOOP} outside parentheses. {@link EmbeddedSql} then parses that text separately.
+ * {@code LOOP} outside parentheses. {@link EmbeddedSql} then parses that text separately. An
+ * expression is kept as the query {@code SELECT expression}.
+ *
+ * <p>Of the methods of {@code in}, {@code is} looks at the next tokens, and {@code accept} consumes
+ * them if they match. {@code expect} and {@code require} fail with a syntax error, and {@code
+ * refuse} fails if the tokens of an unsupported feature come next. {@code in.label()} reads any
+ * name, even a keyword, whereas {@code label()} of this class reads PL/pgSQL's label before a block
+ * or loop.
  */
 final class PlParser {
+  /** The keywords that end a list of statements. */
   private static final Set<String> ENDS =
       Set.of("end", "else", "elsif", "elseif", "when", "exception");
   private static final Set<String> LEVELS =
@@ -36,11 +44,16 @@ final class PlParser {
           "constraint_name",
           "table_name",
           "schema_name");
+  /** The name of the hidden variable that holds the operand of a {@code CASE}. */
   private static final String CASE_VARIABLE = "value of CASE";
 
   private final String source;
   private final Tokens in;
   private final List<EmbeddedSql> statements = new ArrayList<>();
+  /**
+   * The cursors declared with a query so far. {@code FOR x IN name} needs them to tell a cursor
+   * from an expression.
+   */
   private final Set<String> cursors = new HashSet<>();
 
   /**
@@ -52,6 +65,7 @@ final class PlParser {
   /** Whether the source has an {@code EXECUTE}. */
   private boolean isDynamic;
   private int line = 1;
+  /** The index in the source up to which {@code line} has counted the line feeds. */
   private int linesCountedTo;
 
   PlParser(String source) {
@@ -459,6 +473,7 @@ final class PlParser {
     return new Pl.Open(cursor, hasQuery ? query(";") : bound(cursor));
   }
 
+  /** Reads the arguments for a cursor that was declared with its query, a "bound" cursor. */
   private Pl.Source bound(String cursor) {
     return new Pl.Bound(cursor, in.optionalList(list -> expression(",", ")")));
   }
@@ -516,6 +531,7 @@ final class PlParser {
       switch (in.next().key()) {
         case "(", "[" -> depth++;
         case ")", "]" -> depth--;
+        // The INTO of INSERT INTO and MERGE INTO does not end the text.
         case "insert", "merge" -> in.accept("into");
         default -> {}
       }

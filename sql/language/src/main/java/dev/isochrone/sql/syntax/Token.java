@@ -43,6 +43,10 @@ record Token(Kind kind, String text, int at, int end) {
     return isUnreservedOr(Keywords.Category.TYPE_OR_FUNCTION_NAME);
   }
 
+  /**
+   * Whether the token is a quoted name, a word that is not listed as a keyword, or a keyword of
+   * this category.
+   */
   private boolean isUnreservedOr(Keywords.Category category) {
     return kind == Kind.WORD
         ? Keywords.CATEGORIES.getOrDefault(text, category) == category

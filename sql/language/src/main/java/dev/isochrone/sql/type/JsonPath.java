@@ -5,8 +5,8 @@ import dev.isochrone.sql.error.SqlState;
 import java.util.List;
 
 /**
- * A {@code jsonpath} value. Its limits hold for the printed text too, so each stored value can be
- * read again.
+ * A {@code jsonpath} value: its syntax tree, and the text that it prints as. The limits of depth
+ * and length hold for the printed text too, so each stored value can be parsed again.
  */
 public record JsonPath(boolean isStrict, Node root, String text) implements TextValue {
   /** It bounds every recursion over a path. Each accessor and each operator of a chain counts. */

@@ -18,11 +18,13 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The rows that a partition answers for in a comparison: those whose newest version it wrote, and
- * those that removed regions and relocations have left to it. In multi-master tables it answers for
- * all rows of its slots. Both sides of a comparison select their rows with the same scope.
+ * Selects the rows for a comparison of one partition with its copies in another region. So that the
+ * partitions divide this work, each <b>answers for</b> certain rows: those whose newest version it
+ * wrote, and those that removed regions and relocations have left to it. In multi-master tables it
+ * answers for all rows of its slots. Both sides of a comparison select their rows with the same
+ * scope.
  *
- * @param origin the partition
+ * @param origin the partition whose rows are compared, with the origin of its region
  * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
  * agree on the owners of all rows
  * @param owners tells which origin answers for a version: its writer, or else the row's home

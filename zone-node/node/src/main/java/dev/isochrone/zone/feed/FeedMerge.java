@@ -17,12 +17,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A page of a feed, merged from the parts of all partitions. Pure.
+ * A page of a feed, merged from <b>parts</b>: the answers of all partitions. Pure.
  *
- * <p>A change is <b>due</b> once every partition has reported the changes of the same region up to
- * that change's position. For example, if one partition has searched the changes of eu-west up to
- * time 20 and another up to 15, the page has them up to 15. The later changes are <b>held</b>, and
- * a later page finds them again. In the order by transaction, all regions end at the same position.
+ * <p>A <b>position</b> is a place in the changes that one region has made. For each region, a part
+ * reports its <b>reach</b>, whose {@code bound} is the position up to which the partition has
+ * searched. A change is <b>due</b> once every partition has reported the changes of the same region
+ * up to that change's position. For example, if one partition has searched the changes of eu-west
+ * up to time 20 and another up to 15, the page has them up to 15. The later changes are
+ * <b>held</b>, and a later page finds them again. In the order by transaction, all regions end at
+ * the same position.
  *
  * @param positions the consumer's position in each region's changes, after the page
  * @param upTo the page has passed this time in all regions
@@ -82,6 +85,7 @@ record FeedMerge(
             .filter(isDue.negate())
             .map(change -> change.position().time())
             .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    // The limit may end the page before the last due change. The reaches then end there too.
     ChangeRun run =
         ChangeRun.take(all.stream().filter(isDue).iterator(), FeedPosition.END, limit, () -> false);
     endAt(reaches, run.upTo());

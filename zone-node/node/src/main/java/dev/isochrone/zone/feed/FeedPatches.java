@@ -18,8 +18,15 @@ import java.util.stream.Stream;
  * Makes a patch appear in a feed at one moment, as it does for readers. A staged commit can take
  * minutes to write its patch, and the stored versions have the times of their log entries. The
  * patch's <b>span</b> lasts from its start to its <b>publication</b>, when the commit takes effect.
- * The feed returns all changes of the patch after the publication, and with that time. The token's
- * positions keep the stored times. Pure.
+ * In between, the patch is first written and then <b>sealed</b>: it is complete, and waits for the
+ * publication. The feed returns all changes of the patch after the publication, and with that time.
+ * Pure.
+ *
+ * <p>A consumer sends a <b>token</b> with each request for a page. The token has the feed's start
+ * ({@code since}), the time with which the last change appeared ({@code lastChange}), and how far
+ * the consumer has read each region's changes ({@code positions}). The positions keep the stored
+ * times. A page that ends within a patch is not <b>resolved</b>: the consumer has only a part of
+ * that commit.
  *
  * <pre>
  *   the patch is   the feed of a closed table

@@ -10,7 +10,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The newest rumour of each node, and which of them the next message carries. Not thread-safe. */
+/**
+ * What a node has heard by gossip about the health of each node, and which of that its next message
+ * passes on. A <b>rumour</b> says that a node is alive, or that it is suspected of having failed.
+ * Of two rumours about a node, the one with the greater <b>incarnation</b> wins, and with equal
+ * ones the suspicion does. Only the node itself raises that number. Not thread-safe.
+ */
 final class Rumours {
   /**
    * The maximum number of rumours in a message, so that its size does not grow with the cluster.
@@ -22,6 +27,7 @@ final class Rumours {
 
   private final NodeId self;
   private final SortedMap<NodeId, Rumour> newest = new TreeMap<>();
+  /** For each node whose rumour is being spread, how many more messages shall carry it. */
   private final Map<NodeId, Integer> sendsLeft = new TreeMap<>();
   /** In how many messages this node passes a new rumour on. */
   private int sends = 1;

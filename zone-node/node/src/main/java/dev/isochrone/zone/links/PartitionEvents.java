@@ -13,8 +13,16 @@ import java.util.List;
 
 /**
  * Compares two states of a partition, and describes for the server's log what has happened in
- * between: the steps of copies of all rows, of moves of homes, and of departures. Drills kill
- * servers when these lines appear. Pure.
+ * between. Drills kill servers when these lines appear. Pure. It reports three things:
+ * <ul>
+ * <li>A <b>copy of all rows</b>. A peer that is new or too far behind lacks changes that the outbox
+ * no longer has, so the partition adds each of its rows to the outbox.
+ * <li>The freezes of home versions, by which homes move: the partition's own, and those that have
+ * arrived from peers.
+ * <li>The <b>departure</b> of a region from the cluster. The partition <b>seals</b> a lost or
+ * removed region, that is, takes nothing more from it. Then it <b>relays</b> that region's latest
+ * versions through its own outbox, because other regions may lack them.
+ * </ul>
  */
 final class PartitionEvents {
   private static final PeerProgress UP_TO_DATE = new PeerProgress(State.ACTIVE, 0);
@@ -102,6 +110,7 @@ final class PartitionEvents {
     return peer.copy().filter(copy -> !peer.isCopying() || !copy.copied().isEmpty()).isPresent();
   }
 
+  /** Whether the peer gets no copy, or has acknowledged the outbox up to the end of its copy. */
   private static boolean hasAllRows(PeerProgress peer) {
     return peer.copy()
         .map(copy -> peer.acknowledged() >= copy.end() && peer.acknowledged() > copy.begin())

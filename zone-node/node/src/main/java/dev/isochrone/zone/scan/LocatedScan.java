@@ -20,9 +20,16 @@ import dev.isochrone.zone.routing.RowRouter;
 import java.util.Optional;
 
 /**
- * A scan and the location of its rows.
+ * A scan request together with the place where its rows are stored. A scan is read in pages, and
+ * each request continues at the resume token of the page before.
+ *
+ * <p>Rows can be read in two orders. The stored order is by slot, so the scan visits one partition
+ * after another. In the order of the primary key, one node must merge the rows of all partitions,
+ * unless the range lies within one partition key.
  *
  * @param directory the one in which the rows were located
+ * @param place the stored keys of the whole range, and its home and slot if it lies within one
+ * partition key
  * @param segment the stretch of slots, within one partition of this region, that the scan reads now
  */
 record LocatedScan(
@@ -57,7 +64,10 @@ record LocatedScan(
     return !request.filter().isEmpty() && moment().isEmpty() && request.order().isEmpty();
   }
 
-  /** Whether its rows must be merged from all partitions. */
+  /**
+   * Whether this node must merge the scan's rows from all partitions into key order. A request with
+   * a {@code part} comes from such a merging node, and reads only one partition.
+   */
   boolean isMerged() {
     return request.order().isPresent()
         && request.part().isEmpty()
@@ -95,7 +105,10 @@ record LocatedScan(
     return request.levelFor(table, place.partitionKey().isPresent());
   }
 
-  /** Whether only a confirmed leader may serve the scan, however fresh other replicas are. */
+  /**
+   * Whether only a confirmed leader may serve the scan, however fresh other replicas are. That is
+   * false for eventual, bounded and session reads, and for reads of the past.
+   */
   boolean isLeaderRequired() {
     return level().consistency() != Consistency.EVENTUAL && !level().isNearElseHome();
   }

@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the nodes that can continue a refused scan. Thread-safe; never blocks. */
+/**
+ * Finds the nodes that can continue a scan which this node has refused, for example because the
+ * next rows are in a partition that it does not lead. A request called {@code rest} asks for the
+ * rows that the scan has not returned yet. Thread-safe; never blocks.
+ */
 public final class ScanRedirects {
   private final Redirects redirects;
   private final RowRouter rows;
@@ -23,7 +27,10 @@ public final class ScanRedirects {
     this.scans = scans;
   }
 
-  /** Adds an endpoint for a caller without a directory; see {@link Redirects}. */
+  /**
+   * Adds to a refusal the endpoint of a node to ask instead. A caller that has routed the request
+   * by its own directory finds that node itself, and gets the refusal unchanged.
+   */
   public Refusal complete(Refusal refusal, ScanRequest rest) {
     if (rest.header().routedBy().isPresent()) {
       return refusal;

@@ -12,8 +12,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Refuses rows that a replica no longer has, or not yet, because of a split or merge. The node's
- * directory can be ahead of the replica's log or behind it.
+ * Refuses rows that a replica no longer has, or not yet, because a split or merge moves their
+ * slots. Requests are routed by the node's directory, which can be ahead of the replica's log or
+ * behind it.
+ *
+ * <p>So a read checks twice. Before reading, it checks that the replica is not still copying its
+ * rows from another partition. After reading, it checks that the replica has not given the slots
+ * away meanwhile.
  */
 public final class OwnSlots {
   public static final Refusal SPLITTING =
@@ -50,8 +55,8 @@ public final class OwnSlots {
   }
 
   /**
-   * Refuses a range of one table if a part of it was given away. A range by tuple names no slots,
-   * so its reader must check them.
+   * Refuses a range of one table if a part of it was given away. A range "by tuple", whose bounds
+   * are primary keys without slots, always passes, so its reader must check the slots itself.
    */
   public static Optional<Refusal> check(PartitionMetadata metadata, StoredKeyRange keys) {
     if (!metadata.parts().split().hasHappened() || keys.isEmpty() || keys.isByTuple()) {

@@ -16,9 +16,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * The node-wide state of table and advisory locks: the {@link OwnerLocks} of its connections and
- * transactions, the {@link Claims} that it sends for them, and the {@link LockKeeper} that votes on
- * the claims of all nodes. Thread-safe; never blocks.
+ * The node-wide state of table and advisory locks. An <b>owner</b> of locks is a connection, or a
+ * transaction of gRPC. The weak modes, which ordinary statements take, are usually only noted at
+ * the owner's node. For any other mode, that node sends a claim, on which nodes vote.
+ *
+ * <p>This class holds the {@link OwnerLocks} of this node's owners, the {@link Claims} that it
+ * sends for them, and the {@link LockKeeper} that votes on the claims of all nodes.
+ *
+ * <p>A <b>fence</b> here is unrelated to home versions: if a table lock is granted without the vote
+ * of a silent node, a fence refuses that node's writes to the table. Thread-safe; never blocks.
  */
 public final class GatewayLocks implements NamedLocks {
   /**
@@ -56,8 +62,9 @@ public final class GatewayLocks implements NamedLocks {
   }
 
   /**
-   * The tables that this node may lock without a further {@code LockedTables.visit}. Callers add to
-   * the set, and it begins empty with each version of the directory.
+   * The tables for which this node has registered with a home, which it must do before it locks a
+   * table, so that it learns the table's strong locks. {@code LockedTables.visit} registers, and
+   * adds to the set. The set begins empty with each version of the directory.
    */
   Set<LockName> readyAt(long directoryVersion) {
     Ready known = ready;

@@ -36,7 +36,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Reads and writes multi-master tables for one transaction, with plain requests. Not thread-safe.
+ * Reads and writes multi-master tables for one transaction of SQL. These tables have no locks, so
+ * it uses <b>plain requests</b>: the gets, scans and writes that clients send outside transactions.
+ * {@code admit} checks writes ahead, so that they don't fail the commit half-way, and {@code send}
+ * writes them at the commit. A table called {@code planned} is the table as the statement knew it
+ * when it was planned; the directory may have a newer form. Not thread-safe.
+ *
+ * @param grants checks the caller's rights. Its {@code get}, {@code scan}, {@code put} and {@code
+ * delete} touch no rows, and throw if the right is missing
+ * @param requireStrong throws unless the transaction's reads are strong, because only then may it
+ * write
+ * @param seen the connection's session token, which each answered write advances
  */
 record NodeMultiMaster(
     TableGrants grants,
@@ -55,6 +65,7 @@ record NodeMultiMaster(
   public List<Optional<ReadAnswer>> read(TableSpec planned, List<Key> keys) {
     TableSpec table = grants.context().current(planned);
     grants.get(table, keys, Guard.LOCK, NEWEST);
+    // A key that can't be placed can have no row, so it is not read.
     List<Key> possible =
         keys.stream()
             .filter(key -> grants.context().place(table, key).toOptional().isPresent())
@@ -74,6 +85,7 @@ record NodeMultiMaster(
     return keys.stream().map(key -> Optional.ofNullable(rows.get(key))).toList();
   }
 
+  /** Whether a stored field belongs to none of the columns that SQL has declared for the table. */
   private static boolean isUnknown(TableSpec table, String field) {
     return table.attributes().hasDefinition()
         && !table.columns().isEmpty()
@@ -87,6 +99,10 @@ record NodeMultiMaster(
     return Iterators.filter(plain.scanVersions(table, NEWEST), row -> !row.siblings().isEmpty());
   }
 
+  /**
+   * Refuses {@code FOR UPDATE}, except in a statement that is alone in its transaction, on a table
+   * without a definition of SQL. Release 0.3.0 accepted that case.
+   */
   @Override
   public void admitLock(TableSpec table) {
     if (table.attributes().hasDefinition() || !options.isSingleStatement()) {
@@ -117,6 +133,10 @@ record NodeMultiMaster(
     }
   }
 
+  /**
+   * Refuses a row that is too large for the table's policy. If the policy merges concurrent writes,
+   * the row is measured in its mergeable form, which is built here with an arbitrary stamp.
+   */
   private void checkSize(TableSpec table, Write put) {
     long bytes = put.estimateBytes();
     if (table.placement().isMerging() && bytes <= DocumentCodec.BYTES_MAX) {
@@ -154,7 +174,11 @@ record NodeMultiMaster(
         .send(phases);
   }
 
-  /** The batch without the updates of rows that have been deleted meanwhile. */
+  /**
+   * The batch without the updates of rows that have been deleted meanwhile. If a condition fails in
+   * a commit of several batches, the sender tries again with this rest, as if the deletions had
+   * come later.
+   */
   private Batch withoutDeleted(Batch batch) {
     List<Key> keys =
         batch.rows().stream().map(row -> SqlErrors.valueOf(row.key().in(batch.table()))).toList();

@@ -44,8 +44,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A table in a {@link NodeTransaction}. This class checks the caller's grants and places the keys,
- * and its subclasses reach the rows.
+ * A table in a {@link NodeTransaction}. This class checks the caller's grants and <b>places</b> the
+ * keys, that is, finds their homes and slots. Its subclasses reach the rows. A key that can't be
+ * placed is <b>impossible</b>: no row can have it.
+ *
+ * <p>Each read has a {@code Guard}, which says what protects its result from concurrent writes, for
+ * example a lock. A <b>fragment</b> is a part of a query plan that runs at the partitions. The
+ * methods of {@code owner.grants} touch no rows, and throw if the caller lacks the right. {@code
+ * requireCurrent} throws a serialization failure if DDL has outdated the table meanwhile.
  */
 abstract sealed class NodeTable implements StoreTable permits TransactionalTable, PlainTable {
   /** A longer list is divided, because each page routes and checks all ranges that are left. */
@@ -152,6 +158,10 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
         : scanInTurn(ranges, guard);
   }
 
+  /**
+   * Whether a fragment can do the scan. The guard must allow it, and the partitions must have the
+   * rows as the transaction sees them.
+   */
   private boolean canScanAtOnce(Guard guard) {
     return (guard == Guard.NONE || guard == Guard.CLOSED || guard == Guard.CHILDREN)
         && canCompute();

@@ -27,6 +27,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   /** How long a request is repeated while its servers elect a leader or can't be reached. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(10);
 
+  /** What the deadline of a write grows by for each row. */
   private static final Duration PER_ROW = Duration.ofMillis(2);
 
   private static final long POLL_MILLIS = 20;

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Stories that run at the same time.
+ * One round of the drill in which a random operator works on a cluster. A <b>story</b> is a
+ * sequence of commands and faults. A round has one main story, and side stories that run at the
+ * same time.
  *
  * @param stories the steps of each; the main story comes first
  */

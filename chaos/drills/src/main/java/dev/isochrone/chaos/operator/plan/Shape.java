@@ -3,11 +3,12 @@ package dev.isochrone.chaos.operator.plan;
 import java.util.List;
 
 /**
- * What the planner knows of a healthy cluster. It is observed before each round, because any
- * operation may have been refused.
+ * The regions, nodes and partitions of a healthy cluster, from which the drill of the random
+ * operator plans its next round of commands and faults. It is observed anew before each round,
+ * because any operation of the last one may have been refused.
  *
  * @param regions the first one has three replicas of each partition, and never leaves; the others
- *     have one
+ * have one
  * @param isUpgradeDue whether the servers run an earlier build, and shall get this one
  */
 public record Shape(List<Region> regions, boolean isUpgradeDue) {

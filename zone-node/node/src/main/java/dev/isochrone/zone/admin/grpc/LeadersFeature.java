@@ -18,6 +18,8 @@ import java.util.List;
 public record LeadersFeature(LeaderTransferHandler handler) implements NodeFeature {
   @Override
   public void declare(Permissions permissions) {
+    // A transfer can rescue a node whose disk fails, so it runs even if the audit log can't be
+    // written.
     permissions.rescue(
         LeadersGrpc.getTransferMethod(),
         q -> toChange(OPERATE, q.getRegion(), "partition", q.getPartition(), "to", q.getToNode()));

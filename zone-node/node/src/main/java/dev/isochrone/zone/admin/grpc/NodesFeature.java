@@ -42,7 +42,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Nodes} and {@code Upgrades}: operators' calls about servers and partitions.
+ * Serves {@code isochrone.v1.Nodes} and {@code Upgrades}: operators' calls about servers and
+ * partitions. The node passes most of them on to the leader of its region's controllers, either
+ * unchanged ({@code forward}) or as another message ({@code translate}). {@code declare} states the
+ * right that each call needs.
  */
 public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalReplicas replicas)
     implements NodeFeature {
@@ -134,8 +137,10 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
   }
 
   /**
-   * Checks a request that begins a split. A repeated call only asks for the progress, and is not
-   * checked. Nor is any call while a split or merge of the region is copying rows.
+   * Checks a request that begins a split. The caller repeats its request to ask for the progress,
+   * and such a call is not checked. It is recognized by its number: splits are numbered, and a
+   * number below the next one belongs to a split that has begun. Nor is any call checked while a
+   * split or merge of the region is copying rows.
    */
   private Optional<Refusal> checkSplit(SplitRequest request) {
     boolean isNew = request.getNumber() >= region.get().layout().nextSplit() && !isCopying();
@@ -156,8 +161,9 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
   }
 
   /**
-   * Refuses a split or merge that would have to wait, because the partition's rows would wait with
-   * it. If this node has no replica of the partition, only the partition's leader checks.
+   * Refuses a split or merge that would have to wait, for example for a transaction that has long
+   * been open, because the partition's rows would wait with it. If this node has no replica of the
+   * partition, only the partition's leader checks.
    */
   private Optional<Refusal> checkVerified(int partition) {
     return replicas.find(partition).flatMap(PartitionReplica::checkSplittable);

@@ -63,6 +63,7 @@ final class OperationStream {
    */
   private final Optional<OperationGuard> guard;
 
+  /** Whether the caller is another gateway, and not a client. */
   private final boolean isForwarded;
   private final ServerCallStreamObserver<OperationAnswers> caller;
   private final Consumer<OperationStream> onEnd;
@@ -88,8 +89,10 @@ final class OperationStream {
   /** Whether the last message is handled, but the next one has not been requested yet. */
   @GuardedBy("lock") private boolean isPaused;
 
+  /** Whether new operations are refused. The stream ends once the pending ones are answered. */
   @GuardedBy("lock") private boolean isClosing;
 
+  /** Whether the stream has ended, so that nothing more may be sent. */
   @GuardedBy("lock") private boolean isEnded;
 
   OperationStream(
@@ -256,8 +259,9 @@ final class OperationStream {
   }
 
   /**
-   * Whether the operation's documents have SQL columns instead of stored fields. Gateways always
-   * exchange stored fields.
+   * Whether the operation's documents have SQL columns instead of stored fields. The two differ
+   * because SQL renames, drops and adds columns without rewriting rows. Gateways always exchange
+   * stored fields.
    */
   private boolean isByColumn(Operation operation) {
     return !isForwarded

@@ -39,8 +39,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * {@code isochrone.v1.Failovers} and {@code Regions}: passes orders on to the controllers, answers
- * their calls about departing regions, and counts the writes that a failover would lose.
+ * Serves {@code isochrone.v1.Failovers} and {@code Regions}: passes operators' orders on to the
+ * controllers, and answers the controllers' calls about departing regions. It also counts the two
+ * kinds of writes that a failover would lose. <b>Unreceived</b> writes have not reached the heirs,
+ * and a node of the failed region counts them. <b>Reverted</b> writes have reached an heir, but are
+ * later than the cut, and a node of that heir counts them.
  *
  * @param threads read the outboxes and the history
  */

@@ -29,9 +29,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves a scan in the order of the primary key from all partitions of this region. It reads pages
- * of the partitions while the caller can take rows, and holds no snapshot between them. A refusal
- * of one partition, as in a split, ends the stream.
+ * Serves a scan in the order of the primary key from all partitions of this region. It reads a page
+ * of each partition (a "part"), and sends the rows up to the key that all of them have reached.
+ * Then it reads the next page of each partition that is <b>due</b>, because its rows have run out.
+ * It reads only while the caller can take rows, and holds no snapshot between pages. A refusal of
+ * one partition, as in a split, ends the stream.
  *
  * <p>Thread-safe; never blocks. Its steps run one at a time, on the threads that cause them.
  */
@@ -52,6 +54,7 @@ final class MergeCall {
   private final Executor steps = MoreExecutors.newSequentialExecutor(Runnable::run);
   private final ScanManager scans;
   private final ScanParts scan;
+  /** The stream of merged pages to the caller. */
   private final ScanPages pages;
   private final Function<ScanRequest, CompletableFuture<Outcome<ScanPage>>> reader;
   private final Consumer<Refusal> onRefused;
@@ -67,7 +70,9 @@ final class MergeCall {
    * When the first of the pages read so far becomes staler than requested; empty without a limit.
    */
   private Optional<TimeLimit> freshUntil = Optional.empty();
+  /** Frees this scan's place among the merges that the node allows at once. */
   private Runnable release = () -> {};
+  /** How many pages of partitions are being read. */
   private int reads;
   private boolean isEnded;
 

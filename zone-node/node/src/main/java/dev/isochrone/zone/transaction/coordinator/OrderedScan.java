@@ -73,6 +73,12 @@ public final class OrderedScan {
       ScanDirection direction,
       int rowsExpected) {}
 
+  /**
+   * A source in the queue.
+   *
+   * @param position the source's next key, without the skipped components
+   * @param serial breaks ties, because the queue is a set
+   */
   private record Queued(Bytes position, long serial, OrderedSource source) {}
 
   private final Transaction transaction;
@@ -87,11 +93,18 @@ public final class OrderedScan {
    */
   private final NavigableSet<Queued> queue;
 
+  /** The partitions that the sources read. */
   private final Set<OriginPartition> partitions = new TreeSet<>();
+  /** The directory by which the sources were divided among partitions. */
   private Routes routedBy;
   private boolean hasBegun;
   private long serial;
+  /** How many rows the next round asks for, from all its sources together. */
   private int roundRows;
+  /**
+   * The last key taken from the queue. A row that the transaction has written can come from two
+   * sources, and is returned only once, with the transaction's own version.
+   */
   private @Nullable StoredKey last;
 
   public OrderedScan(Transaction transaction, Transaction.View view, Request request) {

@@ -20,13 +20,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Asks the leaders of all slots of a region, for example for times that cover their acknowledged
- * writes. Partitions that share a Raft log have one time, so one request for each log suffices.
+ * Asks the leaders of all partitions of a region, and checks that the replies together name all
+ * slots. They may not if a split or merge has outdated this node's directory.
+ *
+ * <p>{@code ask} gets times that cover the leaders' acknowledged writes. Partitions that share a
+ * Raft log have one time, so one request for each log suffices. {@code askEach} sends any call to
+ * each partition.
+ *
+ * @param trips sends the calls, and counts the round trips to other regions
  */
 record RegionSurvey(Calls calls, RoundTrips trips) {
-  /** Enough for an election. The caller may never need the log that is silent. */
+  /**
+   * How long {@code ask} waits. That is enough for an election, and no more, because the caller may
+   * never need the log that is silent.
+   */
   private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
+  /** A get without keys, which serves only to fetch the leader's time. */
   private static final Call NO_ROWS =
       new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, Covers.NOTHING), HlcTimestamp.MIN);
 

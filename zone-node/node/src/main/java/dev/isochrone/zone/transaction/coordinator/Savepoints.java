@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/** The savepoints of one transaction: a stack of named marks. Not thread-safe. */
+/**
+ * The savepoints of one transaction, as a stack. Each has a name and a <b>mark</b>: a position
+ * among the transaction's buffered writes, back to which the buffer can undo them until the mark is
+ * closed. The methods return a refusal, or empty on success. Not thread-safe.
+ */
 final class Savepoints {
   private static final int NAME_CHARACTERS_MAX = 63;
 
-  /** SQL sets savepoints around a statement, above those of its user. */
+  /** Room beyond the user's limit, for the savepoints that SQL itself sets around a statement. */
   private static final int INTERNAL_MAX = 16;
 
   private record Savepoint(String name, WriteMark mark) {}

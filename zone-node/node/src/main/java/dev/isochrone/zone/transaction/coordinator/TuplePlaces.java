@@ -27,9 +27,13 @@ final class TuplePlaces {
   private final TableSpec table;
   private final Region writer;
 
-  /** So many components of a key decide its home. */
+  /**
+   * How many leading components of a key decide its home: those up to the last column of the home
+   * rule. If the rule hashes, or the table has moved homes, the whole partition key counts too.
+   */
   private final int deciding;
 
+  /** The homes found so far, by the deciding components of keys. */
   private final Map<Bytes, Home> homes = new HashMap<>();
 
   /** The last key's components that decide its home and slot, and its place. */

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
  * twice. Each session has one commit at a time. Thread-safe.
  */
 public final class WriteSessions {
-  /** A partition lets a session begin for ten minutes after its opening. */
+  /**
+   * How long a session is reused. A partition that first hears of a session over ten minutes after
+   * its opening refuses it, so this leaves a margin.
+   */
   private static final long AGE_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
 
   private final HybridClock clock;
@@ -41,7 +44,8 @@ public final class WriteSessions {
   }
 
   /**
-   * Makes a session available for the next commit. Call it only if the commit's outcome is certain.
+   * Makes a session available for the next commit, with the next sequence number. That also tells
+   * partitions to forget the earlier results, so call it only if the commit's outcome is certain.
    */
   public void giveBack(SessionSequence used) {
     idle.addFirst(

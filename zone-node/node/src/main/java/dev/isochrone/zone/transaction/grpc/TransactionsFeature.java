@@ -37,13 +37,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants} and cuts.
+ * Plugs transactions into a node. It creates the node's {@code Transactions}, and serves two kinds
+ * of calls from other servers. Coordinators call this node's partitions as participants ({@code
+ * isochrone.internal.v1.Participants}), in single calls or on a stream. After a failover, the
+ * controllers ask this node's partitions about the cut, if this region is an heir.
  */
 public final class TransactionsFeature implements NodeFeature {
   private final NodeParts node;
   private final GrpcEnvironment environment;
   private final Transactions transactions;
   private final CallStreams streams;
+  /** Counts the calls of coordinators that have not come on a stream. */
   private final LongAdder singleCalls = new LongAdder();
 
   public TransactionsFeature(

@@ -23,8 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Serves {@link Call.Hold} on the leaders of this node. A hold keeps all writers from a table that
- * has never had rows, until the partition freezes a later home version. Thread-safe; never blocks.
+ * Serves {@link Call.Hold} on the leaders of this node. A <b>hold</b> keeps all writers from a
+ * table that has never had rows, until the partition freezes a later home version. A caller that
+ * has a hold in every partition thus knows that the table stays empty up to that version. The reply
+ * names the partition's slots. Thread-safe; never blocks.
  */
 record HoldCalls(Homes homes, Executor disk) {
   private static final Refusal USED = Refusals.conflict("the table has had rows");

@@ -29,9 +29,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers the controllers about the open cuts of which this region is an heir: first how far its
- * partitions have the failed region's transactions, and then whether they have reverted the later
- * ones. Thread-safe; never blocks.
+ * Answers the controllers about the open cuts of which this region is an heir. A cut has two steps,
+ * and the controllers ask the leader of each partition in both. While the cut has no time yet, the
+ * partition says up to when it has the failed region's transactions, and the controllers choose the
+ * time from all answers. Then the partition reverts the later versions, and says when it is done.
+ * Thread-safe; never blocks.
  */
 public final class Cuts {
   /** Below the controller's timeout. */
@@ -58,6 +60,13 @@ public final class Cuts {
     this.environment = environment;
   }
 
+  /**
+   * Answers for one partition that this node leads. If the revert takes over two seconds, the call
+   * is refused, but the revert goes on, and the controller's next call joins it.
+   *
+   * @param homeVersion that of the controller; refused unless this node's directory has it, and the
+   * partition has frozen it
+   */
   public Step<CutAnswer> answer(int partition, Cut cut, int homeVersion) throws RefusedException {
     PartitionReplica leader =
         replicas

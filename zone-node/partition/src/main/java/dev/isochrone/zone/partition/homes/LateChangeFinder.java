@@ -71,13 +71,16 @@ public record LateChangeFinder(Region region, Directory directory) {
    * Builds the command that applies a batch, or refuses the batch for now in three cases:
    *
    * <ul>
-   * <li>It has late changes for an open cut. The cursor would pass versions that are not in the
-   * rows.
+   * <li>It has late changes for an open cut, one whose heirs have not finished reverting. The
+   * cursor would pass versions that are not in the rows.
    * <li>It has changes to rows that the failover has taken, and the sender does not know of its
    * failover. The sender would count the acknowledgement for write concerns, and would not obey
-   * {@link HeirsFirst}.
+   * {@link HeirsFirst}, by which a failed-over region sends its last writes to their heirs before
+   * any other region.
    * <li>The sender is failed over, and knows newer homes than this node.
    * </ul>
+   *
+   * <p>A batch's freeze shows which home version its sender knows.
    *
    * @param log the leader's applied state
    */
@@ -140,6 +143,11 @@ public record LateChangeFinder(Region region, Directory directory) {
         || stamp.at().isAfter(OriginFrontier.of(log, stamp.origin()).frontier());
   }
 
+  /**
+   * The candidate for a change, if it is one. The writer of a {@code ROW} change is its sender. A
+   * {@code COPY} passes on a version that another region may have written, so its stamp names the
+   * writer.
+   */
   private Optional<Candidate> find(Change change, Origin sender, PartitionMetadata log)
       throws FormatException {
     Optional<Region> writer =
@@ -162,7 +170,9 @@ public record LateChangeFinder(Region region, Directory directory) {
 
   /**
    * The candidate for a change, if the writer has lost the row by its failover, and this region is
-   * the row's home, or has been its home since.
+   * the row's home, or has been its home since. {@code former} maps each former home of the row to
+   * the home version at which it lost the row. Such a loss is "forced" if the former home's open
+   * failover happened at that version or later, so that no region has waited for its freeze.
    */
   private Optional<Candidate> candidate(long sequence, Region writer, Home home) {
     Integer lostAt = home.former().get(writer);
@@ -178,7 +188,10 @@ public record LateChangeFinder(Region region, Directory directory) {
         : Optional.empty();
   }
 
-  /** The freezes of other regions that {@link Ownership#check} waits for. */
+  /**
+   * The freezes that must arrive before this region serves the row: one from each other former home
+   * whose loss of the row was not forced. {@link Ownership#check} waits for them.
+   */
   private SortedMap<Origin, Integer> awaited(Home home) {
     SortedMap<Origin, Integer> awaited = new TreeMap<>();
     home.former()
@@ -194,6 +207,7 @@ public record LateChangeFinder(Region region, Directory directory) {
     return directory.regionName(origin).filter(named -> failedAt(named) > 0);
   }
 
+  /** The home version of a region's open failover; 0 if it is not failed over. */
   private int failedAt(Region named) {
     return versions().failovers().getOrDefault(named, 0);
   }

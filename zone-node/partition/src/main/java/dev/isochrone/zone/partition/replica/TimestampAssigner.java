@@ -35,6 +35,8 @@ final class TimestampAssigner {
 
   /** Returns the last timestamp of the batch. */
   HlcTimestamp assignTimestamps(ProposalBatch batch) {
+    // The entry's times must be later than those of all earlier entries, and than all times that it
+    // brings from other regions.
     HlcTimestamp floor = last.max(lastApplied.get());
     for (Command command : batch.commands()) {
       if (command instanceof RowCommand.Remote remote) {

@@ -48,6 +48,10 @@ public final class RowEvents {
 
   private volatile HlcTimestamp lastCheck = HlcTimestamp.MIN;
 
+  /**
+   * Grows by 1,000 with each call of {@code watchOnly}, until it pays for a look at all watched
+   * rows.
+   */
   private final AtomicInteger sweepCredit = new AtomicInteger();
 
   /** Notes a commit for {@link #writtenAt}. */
@@ -82,6 +86,7 @@ public final class RowEvents {
     }
   }
 
+  /** An upper bound of the time at which an update last moved a row away from this key. */
   public synchronized HlcTimestamp keyChangedAt(StoredKey key) {
     return keyChanges.getOrDefault(key.hashCode(), forgottenKeyChange);
   }
@@ -91,12 +96,20 @@ public final class RowEvents {
     return tableWrites.getOrDefault(tableId, HlcTimestamp.MIN);
   }
 
+  /**
+   * An upper bound of the time at which a commit last checked this row. Unless the row is watched,
+   * it is the time of the last check of any row.
+   */
   public HlcTimestamp checkedAt(StoredKey key) {
     HlcTimestamp own = watched.get(key);
     return own == null ? lastCheck : own;
   }
 
-  /** Keeps the checks of other rows from raising {@link #checkedAt} for this one. */
+  /**
+   * Keeps the checks of other rows from raising {@link #checkedAt} for this one. The leader calls
+   * it when a transaction locks the row to delete it or to change a unique column. That transaction
+   * will ask for {@code checkedAt}, and the checks of unrelated rows would be false alarms.
+   */
   public synchronized void watch(StoredKey key) {
     watched.putIfAbsent(key, lastCheck);
   }

@@ -12,6 +12,7 @@ import dev.isochrone.model.row.RecordCodec;
  */
 public final class WriteFingerprint {
 
+  /** Marks the causal context of a row's write in the hashed bytes. */
   private static final int CONTEXT = 3;
   private static final int ROW_OVERHEAD_BYTES = 32;
 

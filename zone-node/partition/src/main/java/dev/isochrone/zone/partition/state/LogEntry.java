@@ -47,8 +47,9 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
 
   /**
    * Whether peers receive this entry's closed timestamp. They do if the entry has writes, a freeze,
-   * only {@code Started} commands, or no commands at all. Entries that only record what peers sent
-   * are not announced, or two idle regions would answer each other without end.
+   * only {@code Started} commands (which name the time at which the leader's replica was opened),
+   * or no commands at all. Entries that only record what peers sent are not announced, or two idle
+   * regions would answer each other without end.
    */
   public boolean isAnnounced() {
     return isAnnounced(commands);

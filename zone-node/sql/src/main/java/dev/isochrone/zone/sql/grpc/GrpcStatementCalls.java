@@ -67,10 +67,14 @@ import java.util.stream.Stream;
 /**
  * Both ends of the calls by which nodes run SQL for each other:
  * <ul>
- * <li>a statement whose rows all have one other home travels to that region
- * <li>a query travels to the node that leads this region's partitions
- * <li>the work of DDL on rows travels to the other residency domains
+ * <li>{@code send}: a statement whose rows all have one other home travels to that region
+ * <li>{@code sendQuery}: a query travels to the node that leads this region's partitions
+ * <li>{@code delegate}: the work of DDL on rows travels to the other residency domains
  * </ul>
+ *
+ * <p>The first two return empty if they can't send the statement. Each request describes the user
+ * who has sent the statement, and the receiving node ({@code serve}) checks that user's rights
+ * itself. {@code ControllerClient} serves here only as a client that calls one given node.
  */
 final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private static final int THREADS_MAX = 64;
@@ -79,7 +83,10 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   /** Leaves a commit the time to outlast an election. */
   private static final Duration WRITE_MAX = Duration.ofSeconds(15);
 
-  /** The pings of the connection notice a dead node. */
+  /**
+   * The timeout of the work of DDL. It can be long, because the pings of the connection notice a
+   * dead node.
+   */
   private static final Duration WORK_MAX = Duration.ofDays(1);
 
   private static final Refusal BUSY =
@@ -275,7 +282,8 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             throw SqlErrors.of(BUSY);
           }
         };
-    // No row returns to the gateway, so the border between the two nodes does not count.
+    // The "border" check refuses rows that would pass through a region outside their residency
+    // domain. No row returns to the gateway here, so the check is left out.
     Caller caller =
         access.callerOf(connectionOf(from), /* authorization= */ null, demand -> Optional.empty());
     return spread
@@ -329,7 +337,10 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
                 () -> isCurrent(request)));
   }
 
-  /** Whether a forwarded statement is recent enough, and was sent with this node's directory. */
+  /**
+   * Whether a forwarded statement may still begin its commit: it is recent enough that its sender
+   * still waits, it was sent with this node's directory, and this node is not stopping.
+   */
   private boolean isCurrent(RunStatementRequest request) {
     long ageMillis = node.clock().now().millis() - new HlcTimestamp(request.getClock()).millis();
     return ageMillis < AGE_MAX.toMillis()

@@ -12,8 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * What a replica's history needs from its node.
+ * What a replica's history needs from its node. History collects each table's changes in a buffer,
+ * and appends the buffer as a <b>block</b> to a file of that table, a <b>segment</b>.
  *
+ * @param indexes the node's cache for the indexes of segments
  * @param fileIds gives each new file an id that no other file of the node has
  * @param onFailure counts a damaged segment or a failure of the disk, which history survives
  * @param blockBytes a table's entries are written once they have this size
@@ -27,7 +29,10 @@ public record HistoryConfig(
     Runnable onFailure,
     int blockBytes) {
 
-  /** What history must know of tables. */
+  /**
+   * What history must know of tables: their windows, and the failovers and removals of regions that
+   * affect their past.
+   */
   @FunctionalInterface
   public interface Windows {
     /**
@@ -38,7 +43,8 @@ public record HistoryConfig(
 
     /**
      * Whether the region {@code holder} is known to store all rows of a table before the departing
-     * region's removal ends. If so, the removal brings it no rows without history.
+     * region's removal ends. Otherwise the removal may bring it rows without their history, so that
+     * it can't serve reads from before that moment.
      */
     default boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
       return true;

@@ -62,6 +62,7 @@ public final class DeadRanges {
    */
   private static final int HEAVY_MIN = 1_000;
 
+  /** The maximum number of ranges that {@code heaviest} returns. */
   private static final int HEAVIEST_MAX = 64;
 
   private record Write(StoredKey key, long entry) {
@@ -193,7 +194,12 @@ public final class DeadRanges {
         .toList();
   }
 
-  /** Notes that the snapshot at an entry has only these tombstones in a range of one table. */
+  /**
+   * Notes that a reader has found only tombstones in a range of one table.
+   *
+   * @param entry the number of the last log entry that the reader's snapshot has
+   * @param weight estimates the work that skipping the range saves
+   */
   synchronized void note(
       StoredKeyRange keys, long entry, Tombstones tombstones, DeadRange.Weight weight) {
     if (entry < forgottenUpTo) {

@@ -18,7 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Computes the batch that brings the engine to the state of a frozen memtable. */
+/**
+ * Computes the batch that brings the engine, the store's part on disk, to the state of a frozen
+ * memtable. A memtable holds the changes of consecutive log entries in memory. It is <b>frozen</b>
+ * once it takes no more changes and waits for its flush.
+ */
 final class FlushPlan {
   private FlushPlan() {}
 
@@ -31,6 +35,7 @@ final class FlushPlan {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
 
+    // Delete the stored changes that the outbox has dropped ("trimmed") since the last flush.
     // Outbox sequences have no gaps, so the keys to delete are known without reading.
     long last = Math.min(target.outbox().trimmed(), current.outbox().last());
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {
@@ -45,6 +50,8 @@ final class FlushPlan {
     for (RecordKeyspace keyspace : Keyspaces.OF_RECORDS) {
       frozen.records(keyspace).values().forEach(record -> changes.add(record.change()));
     }
+    // A store whose rows have all moved into runs keeps a separate digest of the records outside of
+    // runs, so that it can be checked without reading the rows.
     if (engine.runStatus().isConverted()) {
       try (KvSnapshot stored = engine.snapshot()) {
         changes.add(RecordsDigest.after(stored, keyspace -> frozen.records(keyspace).values()));
@@ -55,8 +62,9 @@ final class FlushPlan {
   }
 
   /**
-   * The dropped tables whose rows this flush removes: those that the memtable's log entries have
-   * marked as cleared.
+   * The dropped tables whose rows this flush removes. The log has a rule for each table, and marks
+   * it as <b>cleared</b> in the last stage of a drop. These are the tables that the memtable's log
+   * entries have newly marked so.
    */
   static Set<Integer> clearedTables(PartitionMetadata current, Memtable frozen) {
     return frozen.metadata().parts().rules().values().stream()

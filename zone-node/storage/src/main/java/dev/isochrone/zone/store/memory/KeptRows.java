@@ -11,9 +11,10 @@ import java.util.function.Function;
  * from the runs again. The rows are packed into one array, and identified by their positions in the
  * caller's list.
  *
- * <p>It always answers as the store would. A row that has changed since it was kept is in the
- * memtables, where this class looks first. That is so only until the memtable of the first read is
- * flushed; from then on it asks the store. Only for the apply thread.
+ * <p>It always answers as the store would. A store writes changes to memtables in memory first, so
+ * a row that has changed since it was kept is in the memtables, where this class looks first. That
+ * holds only until the memtable that was active at this cache's creation is flushed. From then on
+ * the class asks the store. Only for the apply thread.
  */
 public final class KeptRows {
   private final ReadSource source;
@@ -24,6 +25,7 @@ public final class KeptRows {
   /** For each row its version and record, as in a run. A missing row has no bytes. */
   private byte[] content = {};
 
+  /** Where each kept row begins in {@code content}, and where the last one ends. */
   private int[] bounds = new int[1];
   private int size;
 

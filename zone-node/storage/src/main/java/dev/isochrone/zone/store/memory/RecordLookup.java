@@ -15,8 +15,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads the records of a keyspace from memtables and engine. A record is readable as soon as it is
- * put. Its checksum is verified, its content is not. Thread-safe.
+ * Reads a store's records other than rows, such as conflict records; a <b>keyspace</b> is one kind
+ * of them. It looks first in the memtables, which have the changes that are not flushed yet, and
+ * then in the engine on disk. So a record is readable as soon as it is put. Its checksum is
+ * verified, its content is not. Thread-safe.
+ *
+ * <p>An <b>install</b> replaces the store's whole content with another replica's. A read starts
+ * again if the count of installs has changed meanwhile.
  */
 public record RecordLookup(ReadSource source, RecordKeyspace keyspace) {
   /**

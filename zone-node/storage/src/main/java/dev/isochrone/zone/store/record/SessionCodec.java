@@ -25,14 +25,26 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes client sessions in a store, one record each, in {@code requests}. */
+/**
+ * Encodes client sessions in a store, one record each, in the column family {@code requests}. A
+ * session remembers the answers to its writes by their sequence numbers, so that a repeated write
+ * gets the same answer and is not applied again. Its {@code floor} is the sequence below which the
+ * answers were dropped.
+ *
+ * <p>{@code Envelope.seal} adds a format number and a checksum to a record. The store also keeps a
+ * <b>digest</b>, a sum over all sessions, which shows if a whole record is missing.
+ */
 public final class SessionCodec {
   private static final int WRITTEN = 1;
+  /** The kind of answer to a write whose condition did not hold. */
   private static final int UNMET = 2;
 
   /** Sequence, fingerprint, kind, and the shortest result. */
   private static final int ANSWER_BYTES_MIN = 8 + 8 + 1 + 2;
 
+  /**
+   * The size of the answer to an applied write: sequence, fingerprint, kind, home epoch and stamp.
+   */
   private static final int ANSWER_BYTES = 8 + 8 + 1 + 4 + 12;
 
   private static final Bytes DIGEST_KEY =
@@ -86,8 +98,9 @@ public final class SessionCodec {
   }
 
   /**
-   * Compares all sessions with their digest, to find missing ones. The digest is ignored if an
-   * older release has written to the store since.
+   * Compares all sessions with their digest, to find missing ones. The digest is ignored if it
+   * names another log position: then an older release, which does not update it, has written to the
+   * store since.
    *
    * @param position the position of the snapshot
    * @throws StoreException if a session is missing, changed or damaged

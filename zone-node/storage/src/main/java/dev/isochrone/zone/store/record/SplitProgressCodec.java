@@ -15,9 +15,21 @@ import dev.isochrone.zone.store.kv.StoreException;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes what splits put into stores and logs. */
+/**
+ * Encodes what splits and merges put into stores and logs. In both, one partition, the
+ * <b>giver</b>, hands slots to another, the <b>taker</b>. A {@code SplitProgress} is a partition's
+ * record of that work, and a {@code SlotTransfer} has the taker's identity and the giver's
+ * metadata.
+ *
+ * <p>An encoded progress begins with the number of the region's partition ids, whose two highest
+ * bits are flags. A transfer has no flag: it is present if any bytes are left at the end.
+ */
 public final class SplitProgressCodec {
+  /** Says that a list of the partitions that have merged into this one follows. */
   private static final int HAS_MERGED = 1 << 31;
+  /**
+   * Says that the transfer has given the child its parent's files instead of a copy of the rows.
+   */
   private static final int IS_FORKED = 1 << 30;
 
   private SplitProgressCodec() {}
@@ -49,7 +61,10 @@ public final class SplitProgressCodec {
     return (word & IS_FORKED) == 0 ? split : split.forked();
   }
 
-  /** Writes the giver's metadata as the entries that a store would have of it. */
+  /**
+   * Writes the taker's identity, and then the giver's metadata as the entries that a store would
+   * have of it. {@code transfer} decodes those by loading them into a store in memory.
+   */
   public static ByteWriter write(ByteWriter out, SplitProgress.SlotTransfer transfer) {
     List<KvChange.Put> entries =
         KvBatch.of(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, transfer.giver()))

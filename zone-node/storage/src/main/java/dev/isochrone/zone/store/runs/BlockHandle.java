@@ -4,7 +4,10 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import java.nio.ByteBuffer;
 
-/** The place of a block in its file. */
+/**
+ * The place of a block in the file of a run, in bytes. The file's index points to blocks with such
+ * handles.
+ */
 record BlockHandle(long offset, int length) {
   private static final int BYTES = Long.BYTES + Integer.BYTES;
 
@@ -17,6 +20,7 @@ record BlockHandle(long offset, int length) {
     return out.toBytes();
   }
 
+  /** Reads one of the handles that {@code encode} has written; the first has the position 0. */
   static BlockHandle decode(Bytes handles, int position) {
     ByteBuffer in = ByteBuffer.wrap(handles.shared()).position(BYTES * position);
     return new BlockHandle(in.getLong(), in.getInt());

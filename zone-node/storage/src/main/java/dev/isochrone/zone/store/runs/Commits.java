@@ -20,10 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits each new {@link RunList} to Xodus, in one transaction with other records. It also decides
- * when the file of a run may be deleted: it counts the readers of each list, and keeps the files of
- * a replaced list until its last reader has left. One thread at a time writes; any thread reads,
- * without a lock.
+ * Commits each new {@link RunList}, the list of the runs that make up a store. The list is kept in
+ * Xodus, the embedded database that has the store's <b>records</b> outside of runs, and is written
+ * in one transaction with those records.
+ *
+ * <p>This class also decides when the file of a run may be deleted: it counts the readers of each
+ * list, and keeps the files of a replaced list until its last reader has left. One thread at a time
+ * writes; any thread reads, without a lock.
  */
 final class Commits {
   private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
@@ -59,6 +62,7 @@ final class Commits {
   private volatile Lists lists;
 
   // Only the writer uses these.
+  /** The replaced lists that may still have readers. */
   private final List<Shared> former = new ArrayList<>();
   private boolean mayHaveUnusedFiles = true;
 
@@ -126,6 +130,7 @@ final class Commits {
   /**
    * Writes a list and other records in one transaction.
    *
+   * @param step may be called after each small piece of work, and may block to slow the write down
    * @throws StoreException it is then unknown which list the disk has, so the files of both stay
    */
   void commit(RunList list, KvBatch batch, Runnable step) {

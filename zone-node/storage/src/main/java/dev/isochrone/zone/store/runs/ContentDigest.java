@@ -8,9 +8,16 @@ import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RecordsDigest;
 
-/** Tells what the runs of a store must contain, so that a {@link Scrub} finds lost entries. */
+/**
+ * Tells what the runs of a store must contain. A <b>digest</b> is a checksum that is a sum of one
+ * contribution for each entry. A {@link Scrub} reads all runs and adds up their entries'
+ * contributions. If that differs from the expected sum, an entry was lost or changed.
+ */
 interface ContentDigest {
-  /** Uses the digest that applying the log has put into a partition's metadata. */
+  /**
+   * Uses the digest that applying the log has put into a partition's metadata. That digest also
+   * covers records outside of runs, so their sum is subtracted.
+   */
   ContentDigest OF_PARTITION =
       new ContentDigest() {
         @Override

@@ -14,8 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The runs of a range of keys, which ends where that of the next stack begins.
+ * The runs that hold one range of a store's keys. A store divides its keys into such ranges. Within
+ * a range, the runs lie on top of each other, and a newer run's entry hides the older entries of
+ * its key. An entry with an empty value is a deletion.
  *
+ * @param from the range's lower bound; the range ends where that of the next stack begins
  * @param runs newest first; at least one
  */
 record RunStack(Bytes from, List<Run> runs) {
@@ -46,6 +49,11 @@ record RunStack(Bytes from, List<Run> runs) {
     return new RunStack(from, runs.subList(0, count));
   }
 
+  /**
+   * The newest value of a key; empty if it has none, or is deleted.
+   *
+   * @param caches whether the cache keeps the blocks that are read from the disk
+   */
   Optional<Bytes> get(Bytes key, boolean caches) {
     long hash = BloomFilter.hash(key);
     for (Run run : runs) {
@@ -57,7 +65,10 @@ record RunStack(Bytes from, List<Run> runs) {
     return Optional.empty();
   }
 
-  /** Whether {@link #get} would read a file, unless a filter errs. */
+  /**
+   * Whether {@link #get} would read a file. The answer can be wrong if a Bloom filter reports a key
+   * that its run lacks.
+   */
   boolean needsDisk(Bytes key) {
     long hash = BloomFilter.hash(key);
     for (Run run : runs) {
@@ -85,7 +96,10 @@ record RunStack(Bytes from, List<Run> runs) {
     return MergingIterator.of(parts, KvEntry::key, ScanDirection.ASCENDING);
   }
 
-  /** The newest entry of each key, including deletions; see {@link Run#scan}. */
+  /**
+   * The newest entry of each key, including deletions: at or above the bound if ascending, and
+   * below it if descending.
+   */
   Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
     return MergingIterator.of(
         Lists.transform(runs, run -> run.scan(bound, direction)), KvEntry::key, direction);

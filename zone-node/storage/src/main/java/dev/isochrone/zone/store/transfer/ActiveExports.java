@@ -17,17 +17,20 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Tracks the <b>states</b> that other replicas are fetching from the partitions of one Raft log. A
- * state is the whole content of a partition's store at one log position. After installing it, the
- * other replica needs the log entries that follow, so {@code limitPurge} keeps them.
+ * Keeps a Raft log from being purged while other replicas fetch the <b>states</b> of its
+ * partitions. A state is the whole content of a partition's store at one log position, and an
+ * <b>export</b> is a state that is open for such a fetch. After installing a state, the other
+ * replica needs the log entries that follow, so {@code limitPurge} keeps them.
  *
  * <p>Another replica fetches the states of all partitions, one after another, before it installs
  * them. That is a <b>round</b>. A round keeps its entries until the last state was read, then for
  * as long again plus a minute, because writing states takes no longer than sending them.
  *
- * <p>A state that was {@linkplain #send sent} stays open, and counts as being read, until no piece
- * of the log's states was read for two minutes. So an interrupted fetch continues with the same
- * states, although the partitions have changed. Thread-safe.
+ * <p>A state is fetched in one of two ways. With {@code open}, the caller reads it as one stream,
+ * and closes it. With {@linkplain #send send}, it travels in <b>pieces</b>, and the receiver names
+ * the pieces that it holds already. Such a state stays open, and counts as being read, until no
+ * piece of the log's states was read for two minutes. So an interrupted fetch continues with the
+ * same states, although the partitions have changed. Thread-safe.
  */
 public final class ActiveExports {
   private static final long GRACE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -35,6 +38,7 @@ public final class ActiveExports {
   private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
   private final Ticker ticker;
+  /** When {@code send} last opened a state or read a new piece, of any partition. */
   private volatile long progressNanos;
 
   /** By partition, the last state that was sent. */
@@ -46,7 +50,9 @@ public final class ActiveExports {
   private static final class Round {
     private final long beginNanos;
     private final Set<Object> partitions = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The lowest log position of the round's states. */
     private LogPosition lowest;
+    /** How many of the round's states are still open. */
     private int reading;
     private long endNanos;
 
@@ -60,7 +66,11 @@ public final class ActiveExports {
     }
   }
 
-  /** A state that can be sent again. The last of its users closes it. */
+  /**
+   * A state that can be sent again. It is closed once it is released and no send is under way.
+   * Closing its {@code registration}, which {@code open} has returned, also ends its reading in the
+   * round.
+   */
   private static final class Kept {
     private final StateExport state;
     private final StateSource registration;

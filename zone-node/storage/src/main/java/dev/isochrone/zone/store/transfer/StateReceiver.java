@@ -4,9 +4,14 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
 
-/** Takes a state piece by piece, as {@link StatePieces} cuts it. */
+/**
+ * Receives the state of a partition, that is, the whole content of its store at one log position,
+ * from another replica. The state arrives in the pieces into which {@link StatePieces} cuts it.
+ * Each piece has an id, by which the receiver can name the pieces that it still holds from an
+ * interrupted fetch.
+ */
 public interface StateReceiver {
-  /** Called first. */
+  /** Called before the first piece, with the log position of the state. */
   void onBegin(LogPosition position) throws IOException;
 
   /**
