@@ -31,6 +31,8 @@ final class AttemptRefusals {
               refusal.retryAfter())
           : refusal;
     }
+    // If the write was sent, any refusal in the failure's trailers is left out. So the outcome is
+    // unknown, unless the server lacks the method.
     return GrpcRefusals.ofWrite(
         sendState == SendState.SENT ? new StatusRuntimeException(failure.getStatus()) : failure,
         sendState);

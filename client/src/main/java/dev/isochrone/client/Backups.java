@@ -53,7 +53,10 @@ public final class Backups {
     this.directories = directories;
   }
 
-  /** Reads the definitions of the cluster, and refreshes the client's directory. */
+  /**
+   * Reads the catalog: the cluster's tables, access policy and subjects, as one node knows them. It
+   * also refreshes the client's directory.
+   */
   public Catalog catalog() throws RefusedException {
     return catalog(0);
   }
@@ -139,8 +142,9 @@ public final class Backups {
   /**
    * Creates a table for restored rows, and waits until the nodes know it.
    *
-   * @param subjectsOf the first id of the table whose subjects also cover the new table's rows; 0
-   * for none
+   * @param table the saved definition, under the name that the new table gets
+   * @param subjectsOf the table whose subjects also cover the new table's rows, named by its first
+   * id, which renames and loads don't change; 0 for none
    */
   public TableSpec createCopy(TableSpec table, int subjectsOf)
       throws RefusedException, InterruptedException {
@@ -160,8 +164,8 @@ public final class Backups {
   }
 
   /**
-   * Gives a restored table the definition and the links of SQL. Nothing may write it meanwhile.
-   * Idempotent.
+   * Gives a restored table its saved definition of SQL, and its {@code links}: its relations to
+   * other tables, such as foreign keys. Nothing may write the table meanwhile. Idempotent.
    */
   public void define(TableName table, TableAttributes saved) throws RefusedException {
     var attributes =

@@ -3,9 +3,17 @@ package dev.isochrone.replication;
 import dev.isochrone.model.row.ChangeBatch;
 import java.util.Optional;
 
-/** Changes of a partition that peer regions have not acknowledged yet. Thread-safe. */
+/**
+ * Changes of a partition that peer regions have not acknowledged yet, as the link to one peer sees
+ * them. The changes are numbered with <b>sequences</b>. When a link opens, the peer reports what it
+ * has applied ({@code Inbox.Applied}), and the link asks the checks below whether it may continue
+ * from there. Thread-safe.
+ */
 public interface Outbox {
-  /** The latest watermark that apply published. Cheap. */
+  /**
+   * The last sequence, with the closed timestamp that holds once all changes up to it have arrived,
+   * as apply has last published them. Cheap.
+   */
   OutboxWatermark announced();
 
   /**
@@ -25,16 +33,17 @@ public interface Outbox {
 
   /**
    * Returns whether the partition is known to have closed the times that the peer names as its
-   * frontiers. If it certainly has not, it records that its disks went back in time.
+   * frontiers. If it certainly has not, the peer has received something that the partition has
+   * forgotten, and the partition records that it runs on older disks.
    */
   default boolean verifyFrontier(Inbox.Applied peer) {
     return true;
   }
 
   /**
-   * Whether the partition may lack changes that another peer has, because it has lost changes or is
-   * still checking its start. No link opens then, because the peer's frontier would pass these
-   * changes.
+   * Whether the partition may lack changes that another peer has, because it has lost changes, or
+   * is still checking whether it has started from older disks. No link opens then, because the
+   * peer's frontier would pass these changes.
    */
   default boolean isInDoubt() {
     return false;

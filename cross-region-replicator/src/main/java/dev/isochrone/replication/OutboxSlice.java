@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * A contiguous range of the outbox: all changes in {@code (from, to]}. Some sequences have no
- * change if the partition lost changes and continued with a new range of sequences.
+ * A contiguous range of a partition's outbox, as a link reads it for one batch. The outbox numbers
+ * its changes with <b>sequences</b>, and the slice has all changes in {@code (from, to]}. Some
+ * sequences have no change if the partition lost changes and continued with a new range of
+ * sequences.
  *
  * @param from the requested position; greater if the changes after it were already trimmed, in
  * which case the slice can't be sent
@@ -25,7 +27,8 @@ import java.util.OptionalInt;
  * @param resolved the resolved timestamp of the same entry
  * @param changes ascending, one for each sequence that has one
  * @param freeze the partition's last freeze, as of a moment after the changes were read
- * @param isPartOfCopy see {@link ChangeBatch.Interval#isPartOfCopy}
+ * @param isPartOfCopy whether the slice lies in a copy of all rows, such as a new region gets. The
+ * peer may then never get the earlier versions of these rows
  */
 public record OutboxSlice(
     long from,

@@ -353,6 +353,7 @@ public record Directory(
     SortedSet<Region> named = table.placement().rule().homes();
     NavigableSet<Region> homes = new TreeSet<>(named.isEmpty() ? regions.keySet() : named);
     homes.removeIf(region -> !mayHold(table, region));
+    // The keys are the present homes of the moved rows.
     homes.addAll(overrides.formerHomes(table).keySet());
     return Collections.unmodifiableSortedSet(homes);
   }

@@ -6,15 +6,17 @@ import java.util.Optional;
 
 /**
  * A change of the nodes that store a Raft log, within one region; not a move of homes. Until it
- * ends, the layout still names the old replicas of the log's partitions.
+ * ends, the layout still names the old replicas of the log's partitions. A move can also be a step
+ * of a merge or split of partitions.
  *
  * @param version the version of the region directory that began the change or last changed its
  * target
  * @param to the nodes that shall store the log, ascending
  * @param hosts every node that may be a member of the Raft group until the change ends, ascending
- * @param isForMerge whether the log's partition merges when the change ends; only known to the
- * controllers
- * @param copy the split or merge whose rows are copied; the layout changes when this move ends
+ * @param isForMerge whether the log's partition merges into another partition when the change ends;
+ * only known to the controllers
+ * @param copy present if the move stands for a split or merge that copies rows from one partition
+ * to another; the layout changes when this move ends
  */
 public record Move(
     long version,
@@ -25,7 +27,8 @@ public record Move(
   /**
    * Two partitions, of which one gives slots to the other.
    *
-   * @param isFork whether the taker is a {@linkplain PartitionEntry#isForked forked} child
+   * @param isFork whether the taker is a {@linkplain PartitionEntry#isForked forked} child: it
+   * begins in the giver's log, with the giver's files instead of a copy of the rows
    */
   public record Transfer(int giver, int taker, boolean isFork) {
     public Transfer(int giver, int taker) {

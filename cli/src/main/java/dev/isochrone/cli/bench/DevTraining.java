@@ -18,7 +18,8 @@ import java.util.Objects;
 
 /**
  * Runs {@code isochrone dev} in this JVM for {@link TrainCommand}: a first start, and a restart
- * with TLS as in the container image.
+ * with TLS as in the container image. The JVM records which classes that needs, and a release turns
+ * the record into a cache with which {@code isochrone dev} starts sooner.
  */
 record DevTraining(Program program, Path dir) {
   private static final List<String> STATEMENTS =

@@ -106,6 +106,8 @@ public final class FeedCommand extends CommandGroup {
     void follow(IsochroneClient client) throws Exception {
       try (GroupMember member = client.feedGroups().join(name)) {
         while (wanted() > 0) {
+          // After a refusal that can pass, this prints it and goes on. The loop ends once the
+          // command is stopped or has printed its limit of changes.
           var _ = unlessPassing(() -> consume(member));
         }
       }

@@ -165,6 +165,7 @@ final class UpCommand extends PrintingCommand {
         Files.exists(file) ? new WrappingKeyUri.File(file) : WrappingKeys.createFile(file);
     try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
       for (Region region : client.directory().regions().keySet()) {
+        // The primary is the number of the key that encrypts; 0 if encryption is off.
         if (client.encryption().status(region).primary() == 0) {
           var _ = client.encryption().enable(region, key.toString(), Set.of());
         }

@@ -34,7 +34,13 @@ final class Preflight {
     this.target = target;
   }
 
-  /** Takes new connections, which the caller closes afterwards. */
+  /**
+   * Runs all checks. It takes new connections, which the caller closes afterwards.
+   *
+   * @param libpq the environment variables, such as {@code PGHOST}, with which {@code pg_dump}
+   * finds the source
+   * @param leftOut the schemas that are not migrated
+   */
   static List<Finding> run(
       Connection source, Connection target, Map<String, String> libpq, List<String> leftOut)
       throws SQLException {
@@ -123,6 +129,10 @@ final class Preflight {
     }
   }
 
+  /**
+   * Returns advice on how to get the source's locale. The target answers 22023 (invalid parameter
+   * value) for a locale that it lacks.
+   */
   private String howToKeep(String locale, String provider) throws SQLException {
     String literal = "'" + locale.replace("'", "''") + "'";
     boolean isUnknown =

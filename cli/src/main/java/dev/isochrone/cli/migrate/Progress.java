@@ -17,8 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Prints what a migration does, a line at a time, and keeps its clock. In JSON each line has a
- * phase.
+ * Prints what a migration from PostgreSQL does, a line at a time, and keeps its clock. In JSON each
+ * line has a phase. It also decides which failures are retried, and watches the <b>slot</b>: the
+ * replication slot in PostgreSQL (the source), which keeps the WAL that the migration has yet to
+ * apply.
  */
 final class Progress {
   private static final Duration INTERVAL = Duration.ofSeconds(2);

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code isochrone node accept-damage}. */
+/**
+ * {@code isochrone node accept-damage}. A log is <b>cut</b> if it has lost entries through damage
+ * on the disk. Its server may have acknowledged those, so it normally takes no part in elections.
+ */
 @Command(
     name = "accept-damage",
     description = {

@@ -40,6 +40,7 @@ public final class SqlConnections {
     KeepAliveSockets.configure(properties);
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("sslmode", "disable");
+    // As the user, "cert:" stands for the holder of the client certificate, whatever its name.
     properties.setProperty("user", config.tls().isPresent() ? "cert:" : "isochrone");
     properties.setProperty("password", "-"); // The driver must not look for one in ~/.pgpass.
     config

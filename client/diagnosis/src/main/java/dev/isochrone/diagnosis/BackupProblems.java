@@ -83,7 +83,11 @@ public final class BackupProblems {
     return problems;
   }
 
-  /** Reports the tables that no backup covers. Tables with the same remedy share one problem. */
+  /**
+   * Reports the tables that no backup covers. Tables with the same remedy share one problem. The
+   * remedy is to run a backup, unless {@code Coverable} names a command that must come first, such
+   * as turning the table's history on.
+   */
   private static List<Problem> uncovered(Directory directory, List<Coverage> backups) {
     Map<String, List<TableSpec>> byStep = new LinkedHashMap<>();
     for (TableSpec table : directory.tables().values()) {

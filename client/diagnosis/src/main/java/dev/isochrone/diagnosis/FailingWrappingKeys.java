@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds nodes that can't unwrap the keys of their region or of subjects. Pure. */
+/**
+ * Finds nodes that can't unwrap (decrypt) the encryption keys of their region or of subjects,
+ * because the wrapping key outside the cluster fails. Such a node works until it restarts. Pure.
+ */
 final class FailingWrappingKeys {
   private FailingWrappingKeys() {}
 

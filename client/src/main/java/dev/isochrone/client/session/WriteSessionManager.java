@@ -261,6 +261,7 @@ public final class WriteSessionManager {
     }
   }
 
+  /** Gives a sequence to each waiting write that can have one now, and lets those writes go. */
   private void admit() {
     List<Runnable> admitted = new ArrayList<>();
     synchronized (lock) {
@@ -285,6 +286,7 @@ public final class WriteSessionManager {
     }
   }
 
+  /** Rejects the waiting writes whose deadline has passed. It runs again while writes wait. */
   private void sweep() {
     Refusal reason;
     boolean hasWaiters;

@@ -7,8 +7,9 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds this node's member of a group, which Ratis calls a division. The guards need this class
- * because they are created before the server. Thread-safe.
+ * Finds this node's member of a Raft group, which Ratis calls a division. The <b>guards</b> use it:
+ * interceptors that check Raft's messages before Ratis handles them. They are created before the
+ * Ratis server, so the server is set here afterwards. Thread-safe.
  */
 final class Divisions {
   private volatile @Nullable RaftServer server;

@@ -12,8 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The states of all state machines of a shared log, each at its own position. Its position is the
- * lowest of them: the log continues there, and state machines that are further skip what they have.
+ * The Raft snapshot of a log that several state machines share, as the partitions on the same nodes
+ * do. It has one complete state (a <b>part</b>) for each state machine (a <b>member</b>), and each
+ * part has its own log position. The snapshot's position is the lowest of them. After an install
+ * the log continues there, and members that are further skip the entries that they have.
+ *
+ * <p>A <b>fork</b> is a member that gets its first state from its parent, at one entry of the log:
+ * its birth. Until then it is <b>unborn</b>.
  */
 final class SharedState implements StateSource {
   /**

@@ -26,11 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LinkSender} on the loop of its peer: takes an event, passes it to the sender,
- * performs the resulting actions, and repeats. All concurrency of a link is in this class.
+ * Runs a {@link LinkSender}, the state machine that sends one partition's outbox to one peer
+ * region. The driver takes an event, passes it to the sender, performs the resulting actions, and
+ * repeats. It does so on the event loop of its peer. All concurrency of a link is in this class.
  *
- * <p>Information that must not be lost is kept in flags: that the outbox advanced, and that an
- * operator paused or stopped the link. Events of a stream may be dropped if the mailbox is full.
+ * <p>Other threads set a flag or put an event into the mailbox, and call {@code wake}, which makes
+ * the loop run {@code poll}. Information that must not be lost is kept in flags: that the outbox
+ * advanced, and that an operator paused or stopped the link. Events of a stream may be dropped if
+ * the mailbox is full.
+ *
+ * <p>A <b>sequence</b> is the number of a change in the outbox. A <b>session</b> is the number of
+ * one stream to the peer; each new stream gets a greater one.
  */
 final class LinkDriver {
   private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
@@ -52,12 +58,14 @@ final class LinkDriver {
 
   private final LinkLoop loop;
   private final AtomicBoolean isPollQueued = new AtomicBoolean();
+  /** Held during a poll, so that {@code awaitStop} can wait for its end. */
   private final ReentrantLock polling = new ReentrantLock();
 
   // Only the loop accesses these.
   private final Deque<Long> timersNanos = new ArrayDeque<>(); // the earliest first
 
   private final LinkSender sender;
+  /** Events that actions have caused, such as the result of a read. {@code handle} empties it. */
   private final Deque<SenderEvent> next = new ArrayDeque<>();
   private boolean paused;
   private LinkTransport.@Nullable Stream stream;
@@ -75,6 +83,7 @@ final class LinkDriver {
    *
    * @param settled all peers have applied everything up to this sequence
    * @param startsPaused whether the link starts without opening a stream
+   * @param sessionsAbove all sessions of this link get greater numbers
    */
   LinkDriver(
       LinkSource source,
@@ -112,7 +121,10 @@ final class LinkDriver {
     return status;
   }
 
-  /** The peer has all rows up to this sequence. Thread-safe. */
+  /**
+   * The peer has all rows up to this sequence; 0 while it is getting a copy of all rows.
+   * Thread-safe.
+   */
   long settled() {
     return outbox.hasPeerAllRows() ? status.acknowledged() : 0;
   }
@@ -197,6 +209,7 @@ final class LinkDriver {
     }
   }
 
+  /** Turns the flags and the present time into events for the sender. */
   private void handleRequests() {
     boolean wasPaused = paused;
     paused = pauseRequested;
@@ -236,6 +249,11 @@ final class LinkDriver {
     updateStatus();
   }
 
+  /**
+   * Checks the position that the peer reports when it accepts a stream. The peer must have a prefix
+   * of this outbox, which may not be so after either side has started from older disks. Returns the
+   * event that the sender gets in place of {@code welcome}.
+   */
   private SenderEvent checkHistory(SenderEvent.Welcomed welcome) {
     try {
       mergedAtCheck = outbox.current(source.source()).merged();

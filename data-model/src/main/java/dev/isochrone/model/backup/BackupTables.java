@@ -18,12 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tables of the namespace {@code backups}.
+ * The two tables of the namespace {@code backups}, in which the cluster keeps its records about
+ * backups and restores.
  *
- * <p>The rows of {@code backups.state} are {@code backup/NAME} and, for a {@code RestoreMark},
- * {@code restore/TABLE DOMAIN}. A row of {@code backups.erasures} has the fields of an {@code
- * ErasureScope} and a time. Its key is a SHA-256 of one of these, followed by the erased prefix as
- * a tuple:
+ * <p>A row of {@code backups.state} has the key {@code backup/NAME} for the progress of a backup,
+ * or {@code restore/TABLE DOMAIN} for that of a restore (a {@code RestoreMark}).
+ *
+ * <p>A row of {@code backups.erasures} records that the rows with one key prefix were erased, so
+ * that a restore from an older backup leaves them out. It has the fields of an {@code ErasureScope}
+ * and a time. All regions and backups store this table, so its key hides the prefix. The key is a
+ * SHA-256 of one of these headers, followed by the erased prefix as a tuple:
  *
  * <pre>
  * erasure    string erasedIn, u32 tableId, list(u64 spared)
@@ -31,6 +35,11 @@ import java.util.Set;
  *            the prefix lacks the home of a locality
  * of 0.3.0   string table; the row has isDuplicate if only 0.3.0 needs it
  * </pre>
+ *
+ * <p>{@code erasedIn} names the table by its cluster and its first id, which renames and loads
+ * don't change. {@code spared} lists the other tables that restores had made from the same
+ * original, and that keep their rows. A cascading erasure follows foreign keys. The last form is
+ * the one that release 0.3.0 reads and writes.
  */
 public final class BackupTables {
   /** How far backups and restores have come. It is multi-master, so it outlives any region. */
@@ -65,7 +74,10 @@ public final class BackupTables {
         TableAttributes.DEFAULT);
   }
 
-  /** Whether the table has rows of users. The tokens of consumer groups fit no restored table. */
+  /**
+   * Whether the table has rows of users, as opposed to the database's own bookkeeping. The tables
+   * of consumer groups don't count: the feed positions that they store would fit no restored table.
+   */
   public static boolean isOfUsers(TableSpec table) {
     return !table.isHidden()
         && !GroupRows.isGroup(table)
@@ -74,7 +86,10 @@ public final class BackupTables {
         && !table.name().equals(ERASURES);
   }
 
-  /** The domains whose backups have rows of the table. Empty stands for the rows without one. */
+  /**
+   * The residency domains whose backups have rows of the table; each backup covers one domain. An
+   * empty {@code Optional} stands for the backup of the rows that are in no domain.
+   */
   public static List<Optional<DomainName>> domainsOf(TableSpec table) {
     Set<DomainName> domains = table.placement().domains();
     return domains.isEmpty()

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes rows of multi-master tables. A row with one version is encoded as the record of that
- * version. Siblings are encoded as a record that contains their records. Each set has exactly one
- * encoding, so regions with the same versions store the same bytes.
+ * Encodes rows of multi-master tables. A <b>record</b> is the stored form of one row version: a
+ * header, a payload and a checksum. A row with one version is encoded as the record of that
+ * version. Siblings are encoded as an outer record, the <b>envelope</b>, whose payload has their
+ * number and their records. Each set has exactly one encoding, so regions with the same versions
+ * store the same bytes.
  */
 public final class SiblingCodec {
   /**

@@ -10,10 +10,15 @@ import java.util.Optional;
  * #NONE} or {@link #DEFAULT} with the copy methods, so that a new attribute breaks none of them.
  *
  * @param history the window: how long replaced versions stay readable, in whole seconds; zero for
- *     no history
+ * no history
  * @param isTransactional whether transactions may use the table
+ * @param ttl when rows expire
  * @param definition what SQL knows about the table, for its engine and for {@link ColumnView};
- *     empty for a table that SQL did not create
+ * empty for a table that SQL did not create
+ * @param links how a table of SQL relates to other tables, for example as an index or by a foreign
+ * key; unrelated to the links between regions
+ * @param ancestry from which table a restore or rewrite has derived this one, so that an erasure
+ * finds the earlier forms of its rows
  * @param survivesRegion whether a commit is acknowledged only when no failover would lose it
  */
 public record TableAttributes(
@@ -117,7 +122,10 @@ public record TableAttributes(
     return ancestry.awaitsDefinition() && !hasDefinition();
   }
 
-  /** Whether SQL stores each row under the name of a home, or under that of every home. */
+  /**
+   * Whether the table has a locality of SQL. A stored key then begins with the name of a home: the
+   * row's own home, or each home in turn for the copies of a global table's row.
+   */
   public boolean hasLocality() {
     return DefinitionHead.hasLocality(definition);
   }

@@ -27,9 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the pending departures while this controller leads the global directory. It asks every
- * partition of the remaining and leaving regions to flush, that is, to get its outbox to all peers.
- * After the rounds that {@link FlushRounds} requires, it proposes the end of the departures.
+ * Completes the pending departures while this controller leads the global directory. A
+ * <b>departure</b> is the removal of a region, which either leaves in order or is lost
+ * (<b>sealed</b>: the others take nothing more from it).
+ *
+ * <p>The driver asks every partition of the remaining and leaving regions to flush, that is, to get
+ * its outbox to all peers. A <b>round</b> is complete when all of them have done so. A lost region
+ * needs one round. A leaving one needs three: for its writes, for the concurrent writes of the
+ * others, and for its verdicts on these conflicts ({@link FlushRounds}). Then the driver proposes
+ * the end of the departures.
  *
  * <p>Writes to the departing regions' rows pause meanwhile, so each answer starts the next step at
  * once, without waiting for a periodic call. Thread-safe; never blocks.
@@ -110,6 +116,7 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
     } else {
       current.directory = state.directory(); // Replicas may have moved.
     }
+    // The base class calls attemptAll, which proposes the end once the rounds are complete.
     advance(controlPlane.isGlobalLeader());
   }
 

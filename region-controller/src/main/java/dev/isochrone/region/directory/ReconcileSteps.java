@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next change that the leader of a region must make to set the region up, and to keep it
- * published. In this order, it binds the region directory to the cluster, places the partitions
- * once enough nodes have registered, and publishes each new version of the region directory to the
+ * The next change that the leader of a region's controllers must make to set the region up, and to
+ * keep it published. Controllers keep two directories: the region directory has one region's nodes
+ * and partitions, and the global directory has what all regions share.
+ *
+ * <p>In this order, the leader <b>binds</b> the region directory (it records there the cluster,
+ * origin and topology that the global directory has for the region), places the partitions once
+ * enough nodes have registered, and publishes each new version of the region directory to the
  * global directory. Pure; each step is harmless if it is executed twice.
  *
  * @param regionCommand a change of the region directory

@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
  * @param voters controllers that vote in the global directory
  */
 public record ClusterInitializer(ControllerClient voters) {
-  /** Whether a controller has the directory of a cluster that was created before. */
+  /**
+   * Checks that a controller has the directory of a cluster that was created before. The outcome is
+   * true or a refusal, never false.
+   */
   public CompletableFuture<Outcome<Boolean>> findCluster() {
     return voters
         .callAny(DirectoriesGrpc.getFetchMethod(), FetchRequest.getDefaultInstance())

@@ -26,8 +26,11 @@ import java.util.function.Function;
 
 /**
  * The calls of {@code isochrone.internal.v1.Directories} with which controllers help each other to
- * start.
+ * start. A controller with a new disk registers that disk with the others, which refuse it if they
+ * know the same name with another disk. A controller can also fetch the checkpoint of a directory,
+ * with the members of its Raft group.
  *
+ * @param registry notes which disk each other controller has
  * @param directories those of which this controller is a member
  * @param storedMembers reads the members of a directory's group
  */

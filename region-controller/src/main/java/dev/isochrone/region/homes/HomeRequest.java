@@ -4,12 +4,14 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import java.time.Instant;
 
 /**
- * What makes a change of homes safe to repeat.
+ * The part of a command that makes a change of homes, such as a move or a failover, safe to repeat.
+ * The controllers keep a history of such changes.
  *
- * @param id 1 to 64 characters; a request that the history has changes nothing
+ * @param id 1 to 64 characters. If the history already has a change with this id, the request is a
+ * repetition and changes nothing
  * @param homeVersion the version that the caller knew. If the rows have moved since, the change is
- *     refused with {@code CONDITION_FAILED}, so that a late repetition never undoes a newer move
- * @param time for the history; stored in milliseconds
+ * refused with {@code CONDITION_FAILED}, so that a late repetition never undoes a newer move
+ * @param time when the change was requested, for the history; stored in milliseconds
  */
 public record HomeRequest(String id, int homeVersion, Instant time) {
   public HomeRequest {

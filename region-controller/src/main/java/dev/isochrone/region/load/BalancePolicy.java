@@ -24,15 +24,18 @@ import java.util.stream.IntStream;
 /**
  * Decides how a region evens out its load. Partitions on the same nodes share a Raft log, and so a
  * leader. A <b>step</b> gives a log another leader, divides a log, splits a partition, or merges
- * two. This class finds the steps that load calls for, and adds those of the {@link SizePolicy}.
- * Not thread-safe.
+ * two. This class finds the steps that load calls for, and adds those of the {@link SizePolicy},
+ * which looks at the stored bytes. Not thread-safe.
  *
- * <p>Each round of reports yields <b>proposals</b>, the steps that are worthwhile now. The best one
- * becomes the <b>plan</b>. It is taken once it has been the best in every round for its waiting
- * time, ten minutes by default, with the same leaders and layout.
+ * <p>The controller calls {@code decide} once for each <b>round</b> of reports from the nodes. A
+ * round yields <b>proposals</b>, the steps that are worthwhile now. The best one becomes the
+ * <b>plan</b>. It is taken once it has been the best in every round for its waiting time, ten
+ * minutes by default, with the same leaders and layout.
  *
  * <p>No node gets more logs to lead than its even share, so the nodes' own spreading of leaders
  * never undoes a step. If the receiver has its share, it gives a quieter log in exchange.
+ *
+ * <p>A log is named by the id of its first partition.
  */
 public final class BalancePolicy {
   /** A node is busy above this multiple of the average. */
@@ -73,13 +76,17 @@ public final class BalancePolicy {
    */
   public record Transfer(int log, NodeId from, NodeId to, OptionalInt inExchange) implements Step {}
 
-  /** Half of a partition's slots go to a new one. */
+  /**
+   * Half of a partition's slots go to a new partition, its child.
+   *
+   * @param number which split of the region this is, counted from 1
+   */
   public record Split(int partition, long number) implements Step {}
 
   /** Some partitions get a log of their own, which another node can lead. */
   public record Divide(int log, SortedSet<Integer> partitions) implements Step {}
 
-  /** A child returns its slots. */
+  /** A partition that a split has created returns its slots to an ancestor. */
   public record Merge(int partition) implements Step {}
 
   /**
@@ -110,9 +117,12 @@ public final class BalancePolicy {
   }
 
   /**
-   * Takes the reports of the nodes that answered.
+   * Takes the reports of the nodes that answered in this round, and returns the step that is due.
    *
-   * @param usages without the nodes that are leaving; empty while partitions must stay as they are
+   * @param reports the requests that each node serves. If a report is missing, or a log lacks a
+   * single leader, nothing is decided, and the plan's waiting time starts again
+   * @param usages each node's stored bytes and use of processors, without the nodes that are
+   * leaving; empty while partitions must stay as they are
    */
   public Decision decide(
       RegionEntry region,
@@ -248,7 +258,10 @@ public final class BalancePolicy {
     return transfers;
   }
 
-  /** Whether a log's leader is strained, while another of its replicas leads no log at all. */
+  /**
+   * Whether a log's leader is strained (its processors or its logs are at their limit), while
+   * another of its replicas leads no log at all.
+   */
   private static boolean lacksLeaders(SizePolicy sizes, int log) {
     RegionLoad load = sizes.load();
     return sizes.isStrained(load.leader(log))
@@ -313,7 +326,12 @@ public final class BalancePolicy {
     return splits.stream().map(Map.Entry::getKey).toList();
   }
 
-  /** Whether each half of the slots has a quarter of the load or more. */
+  /**
+   * Whether a split would leave each half of the slots a quarter of the load or more. It judges by
+   * the report of the node that served most of the partition's requests.
+   *
+   * @param parts the partition's load, as each node has reported it
+   */
   private static boolean isHalved(PartitionEntry partition, List<PartitionLoad> parts) {
     int[] slots =
         partition.slots().stream()

@@ -46,16 +46,19 @@ import org.slf4j.LoggerFactory;
  * and a majority of the others that vote in the global directory. Controllers without a vote ask
  * the voters too, because only those remember a region that lost all its disks.
  *
+ * <p>Each controller keeps <b>notes</b> of the disks that have registered with it, and refuses a
+ * known name that comes with another disk. This one does so while it waits, because the others may
+ * be new as well.
+ *
  * <p>If there is a cluster, its global directory must accept the disk as well, because it may know
  * disks that are older than the notes of the others. It is asked last, because it would keep the
  * disk even if the others refused it.
  *
- * <p>If the controller had another disk before, this one becomes a member of its own with the next
- * {@link DiskName}. {@link DirectoryMembers} lets it vote instead of the lost one.
+ * <p>If the controller had another disk before, the new disk becomes a Raft member of its own, with
+ * the next {@link DiskName}, such as {@code eu-west-a-disk2}. {@link DirectoryMembers} lets it vote
+ * instead of the lost one.
  *
- * <p>Meanwhile the controller notes the disks of the others, which may be new as well.
- *
- * @param listener serves the registry
+ * @param listener serves the registry, which keeps the notes
  * @param stop ends the waiting when it completes
  */
 public record FirstStart(
@@ -65,6 +68,7 @@ public record FirstStart(
     Listener listener,
     CompletableFuture<?> stop) {
   private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
+  /** Stands for the whole global directory where {@code await} expects the name of a controller. */
   private static final NodeId GLOBAL_DIRECTORY = new NodeId("global-directory");
 
   /** How long a start waits to hear of a later disk. The other controllers may all be down. */
@@ -137,8 +141,9 @@ public record FirstStart(
   }
 
   /**
-   * Returns the first name that no other disk has. Waits before it gives up an earlier disk, which
-   * may only not be mounted yet.
+   * Returns the first name that no other disk has; a name that is taken is refused with {@code
+   * WRONG_CLUSTER}. Before it replaces an earlier disk, it waits once, because that disk may still
+   * exist and only not be mounted yet.
    *
    * @param onName notified of each name that it asks for
    */
@@ -171,7 +176,9 @@ public record FirstStart(
   }
 
   /**
-   * Waits until the disk is accepted under one name. Who is asked depends on the cluster:
+   * Waits until the disk is accepted under one name. Votes <b>move</b> if the leader of the global
+   * directory decides which controllers vote, which needs a cluster with the format level for it.
+   * Who is asked depends on the cluster:
    *
    * <ul>
    * <li>If there is no cluster yet, or its votes don't move, the configuration names the voters.

@@ -6,7 +6,11 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 
-/** Encodes the checkpoint of a directory. */
+/**
+ * Encodes the checkpoint of one of a controller's two directories, the global one or its region's:
+ * the state, and the log position that it includes. The stored {@code kind} says which directory it
+ * is, so that the two can't be confused.
+ */
 final class CheckpointCodec<S> implements Codec<DirectoryCheckpoint<S>> {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("directory checkpoint", 1);
 

@@ -14,14 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A controller's data directory. Its identity file binds it to the controller, and to the cluster
- * once that is known. Thread-safe.
+ * A controller's data directory on its disk. Its identity file binds it to the controller, and to
+ * the cluster once that is known. Thread-safe.
  *
- * <p>In an identity file of 0.1.0, the property {@code cluster.id} implies {@code accepted} and
- * {@code has.logs}. The properties {@code generation.global} and {@code generation.region} name the
- * Raft group that the disk has joined for each directory, unless it was a founder of the first
- * group. The value is 0 for the first group. From format level 3 on, it can be the {@code
- * VERSION-INSTANCE} of a group that a restore has founded.
+ * <p>A new disk is first <b>accepted</b>: the other controllers confirm that it does not pass for a
+ * former disk, whose Raft votes it lacks. Only then does the controller join its Raft groups, after
+ * which it <b>has logs</b>. In an identity file of 0.1.0, the property {@code cluster.id} implies
+ * {@code accepted} and {@code has.logs}.
+ *
+ * <p>The controller is in one Raft group for the global directory, and in one for its region's. A
+ * restore after a lost majority founds a new group, the next <b>generation</b>. The properties
+ * {@code generation.global} and {@code generation.region} name the group that the disk has joined,
+ * unless it was a founder of the first group. The value is 0 for the first group. From format level
+ * 3 on, it can be the {@code VERSION-INSTANCE} of a group that a restore has founded.
  */
 public final class ControllerDataDirectory {
   private static final String RAFT = "raft";
@@ -106,7 +111,10 @@ public final class ControllerDataDirectory {
     return identity.hasLogs() || identity.cluster().isPresent();
   }
 
-  /** Refuses earlier releases; see {@link IdentityFile#raiseFormatLevel}. */
+  /**
+   * Notes durably that the disk may have formats of this level, so that earlier releases refuse to
+   * start on it.
+   */
   public void raiseFormatLevel(int level) throws IOException {
     identity.raiseFormatLevel(level);
   }
@@ -117,8 +125,10 @@ public final class ControllerDataDirectory {
   }
 
   /**
-   * The generation of the directory whose group this disk has joined; empty if it is a founder of
-   * the first one, or has joined none.
+   * The generation whose group this disk has joined; empty if it is a founder of the first one, or
+   * has joined none.
+   *
+   * @param directory {@code global} or {@code region}
    */
   public Optional<Generation> generation(String directory) throws IOException {
     String noted = identity.property(GENERATION + directory);

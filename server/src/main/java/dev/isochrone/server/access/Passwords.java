@@ -14,7 +14,11 @@ import java.security.MessageDigest;
 import java.text.Normalizer;
 import java.util.Optional;
 
-/** Derives key pairs from passwords; see {@link PasswordKey}. Each takes tens of milliseconds. */
+/**
+ * Derives key pairs from passwords. The cluster stores only the salt and the public key, as a
+ * {@link PasswordKey}. The private key signs the user's tokens, and a password is right if it gives
+ * the stored public key again. Each derivation takes tens of milliseconds.
+ */
 final class Passwords {
   private static final int CHARACTERS_MIN = 12;
   private static final int CHARACTERS_MAX = 256;

@@ -13,7 +13,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Feeds files and directories to an {@link AuditVerifier}. */
+/**
+ * Feeds files and directories to an {@link AuditVerifier}, which finds changed or missing audit
+ * records. It tells the verifier which of two kinds a source is. A node's own log files are checked
+ * byte for byte, and together form one source. Any other file is an <b>export</b>, which may have
+ * passed through other tools, and is a source by itself.
+ */
 public final class AuditFileReader {
   private static final int CHUNK = 64 << 10;
 

@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC service {@code isochrone.v1.Servers}. It answers requests for its own server and
- * forwards requests for controllers. Collecting takes time, so it runs on a separate thread with a
- * short queue.
+ * The gRPC service {@code isochrone.v1.Servers}, with which an operator sets a server's log level,
+ * or collects its diagnostic files. Each request names a server. The service answers requests for
+ * its own server, and a node forwards the others to its controllers. Collecting takes time, so it
+ * runs on a separate thread with a short queue.
  */
 public final class ServersService extends ServersGrpc.ServersImplBase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServersService.class);

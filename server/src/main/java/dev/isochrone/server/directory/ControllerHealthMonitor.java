@@ -25,8 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records when each controller last answered a health check, when its certificate expires, who
- * votes, what has stalled, and the format level. Thread-safe; never blocks.
+ * Asks the controllers about their health, for this node's status. It records when each controller
+ * last answered, when its certificate expires, which controllers it sees as the voters of its Raft
+ * groups, which of its work has stalled, and the format level. Thread-safe; never blocks.
  */
 public final class ControllerHealthMonitor {
   private final ControllerClient controllers;

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How a server reaches the services that hold wrapping keys.
+ * How a server reaches the services that hold wrapping keys: keys outside the cluster that encrypt
+ * the cluster's own encryption keys.
  *
  * @param kmsEndpoint replaces the regional endpoint of AWS KMS, for example by a VPC endpoint
  */

@@ -3,7 +3,10 @@ package dev.isochrone.server.encryption;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens wrapping keys by their URIs. */
+/**
+ * Opens wrapping keys by their URIs. A wrapping key lives outside the cluster, in a file, in Vault
+ * or in AWS KMS, and encrypts the cluster's own keys.
+ */
 public final class WrappingKeys {
 
   private WrappingKeys() {}

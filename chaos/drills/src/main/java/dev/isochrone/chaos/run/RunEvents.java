@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Receives the events of a run. The thread that runs the drill calls all methods except {@link
- * #onProgress} and, for kills at steps, {@link #onFault}.
+ * Receives the events of one run of a drill. The thread that runs the drill calls the methods, with
+ * three exceptions: {@link #onProgress}, {@code onNote}, and {@link #onFault} for the fault that
+ * kills servers at every step of a protocol, which has threads of its own.
  */
 public interface RunEvents {
   /** Ignores all events. */
@@ -49,7 +50,10 @@ public interface RunEvents {
    */
   default void onProgress(Recorder.Counts counts, Duration lag) {}
 
-  /** The random operator takes a step, or a step has ended; on any thread. */
+  /**
+   * The random operator, which runs commands of an administrator beside the faults, takes a step,
+   * or a step has ended; on any thread.
+   */
   default void onNote(String line) {}
 
   /** A check has a result. */

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The faults of one round as a sequence of steps. */
+/**
+ * The faults of one round of a drill as a sequence of steps. A drill can repeat its faults for
+ * several rounds.
+ */
 public record Schedule(List<Step> steps) {
   /** At the same instant, faults end before others begin. */
   private static final Comparator<Step> ORDER =

@@ -1,7 +1,8 @@
 package dev.isochrone.chaos.history;
 
 /**
- * The origin of a history, sufficient to repeat the run.
+ * What produced a history (the recorded operations and faults of a drill), sufficient to repeat the
+ * run.
  *
  * @param drill the name of the drill
  * @param seed the seed of all random decisions

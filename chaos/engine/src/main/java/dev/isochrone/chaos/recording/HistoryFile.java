@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes histories as JSON lines. The first line names the drill, its seed and the build.
- * One line for each event follows in time order: the start of an operation, its outcome, or a
- * fault. A file may contain several histories.
+ * Reads and writes histories, the recorded operations and faults of drills, as JSON lines. The
+ * first line names the drill, its seed and the build. One line for each event follows in time
+ * order: the start of an operation, its outcome, or a fault. A file may contain several histories.
  */
 public final class HistoryFile {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -15,7 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Encodes the manifests of backups. */
+/**
+ * Encodes the manifests of backups. A <b>manifest</b> lists what a backup has, in three sections,
+ * of which later releases have added the last two:
+ *
+ * <ol>
+ * <li>The head: the catalogs (saved copies of the cluster's definitions), and the tables with their
+ * chains. A chain is a full copy of a table, followed by its changes.
+ * <li>The history of the tables' definitions, and the doubts: spans of time in which a table may
+ * lack versions of a lost region.
+ * <li>The branches, up to the end of the bytes. A branch continues a chain with the changes of the
+ * other homes while one home is away.
+ * </ol>
+ */
 final class ManifestCodec {
   /** A stage is stored as its position in this list. */
   private static final List<Chain.Stage> STAGES =

@@ -17,8 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the next rows of one chain from the cluster, and holds them until the round ends. Not
- * thread-safe.
+ * Reads the next rows of one chain from the cluster, and holds them until the backup's present
+ * round ends and saves them. Not thread-safe.
+ *
+ * <p>A <b>chain</b> is the backup of one table: its <b>base</b>, the rows as of one moment,
+ * followed by their changes. The reader first scans the base, and then follows the table's feed. A
+ * multi-master table without history has no feed, so its chain is only the scan.
  */
 final class ChainReader {
 
@@ -30,6 +34,7 @@ final class ChainReader {
 
   private final List<SavedRows.Row> rows = new ArrayList<>();
   private final HlcTimestamp savedUpTo;
+  /** For each home, the time of its last change that this reader has seen. */
   private final Map<Region, HlcTimestamp> lastChanges = new HashMap<>();
   private Chain chain;
   private long bytes;
@@ -65,8 +70,10 @@ final class ChainReader {
   }
 
   /**
-   * The moments of this round at which the feed may lack versions of a lost region. The survivors
-   * relay only the newest version of each row to each other, so earlier ones can be missing.
+   * The moments of this round at which the feed may lack versions of a lost region; empty if there
+   * are none. The remaining regions relay only the newest version of each row to each other, so
+   * earlier ones can be missing. The doubt begins after the time up to which all regions have the
+   * lost one's versions, and ends with its last change that this reader has seen.
    */
   Optional<SavedHistory.Doubt> findDoubt(Departure departure) {
     HlcTimestamp certain = departure.sharedUpTo().max(savedUpTo);
@@ -80,10 +87,10 @@ final class ChainReader {
   }
 
   /**
-   * Reads a bounded part. A refusal leaves the reader as it was.
+   * Reads one page of the base, or of the feed. A refusal leaves the reader as it was.
    *
    * @param known a recent time; a feed that has not reached it is behind
-   * @return how long to wait before the next step; empty if the table seems idle
+   * @return how long to wait before the next step; empty if the table seems idle, or has no feed
    */
   Optional<Duration> step(HlcTimestamp known)
       throws RefusedException, InterruptedException, FormatException {

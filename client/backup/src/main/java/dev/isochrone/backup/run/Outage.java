@@ -26,10 +26,14 @@ import java.util.stream.Stream;
 
 /**
  * What a backup can read while some regions are away, and the {@link Branch branches} that it needs
- * meanwhile. A table's chain waits for all its homes. A branch saves the changes of the other homes
- * in the meantime. Pure.
+ * meanwhile. Pure.
  *
- * @param domain that of the backup
+ * <p>A backup saves each table as a <b>chain</b>: a <b>base</b>, which has all rows as of one
+ * moment, followed by their changes. A chain advances only when all the table's homes do. So while
+ * one is away, a <b>branch</b> saves the changes of the other, healthy homes. The chain that it
+ * continues is its <b>trunk</b>.
+ *
+ * @param domain the residency domain of the backup
  * @param away usually empty
  * @param answering the away regions that the backup still reaches
  */

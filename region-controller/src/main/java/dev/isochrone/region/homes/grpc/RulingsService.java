@@ -22,7 +22,17 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gRPC service {@code isochrone.internal.v1.Rulings}. */
+/**
+ * The gRPC service {@code isochrone.internal.v1.Rulings}. A <b>ruling</b> is the outcome, commit or
+ * abort, that the global directory gives a transaction in doubt. The first proposal for a
+ * transaction becomes its ruling, and the answer has that ruling, whatever was proposed. {@code
+ * Drop} lets the directory forget one.
+ *
+ * <p>Each answer also has {@code drops}, the number of rulings that were ever dropped. A proposal
+ * repeats that number, and a home version. It is not recorded if a ruling was dropped or the
+ * directory was restored since, because the directory may then have forgotten another ruling for
+ * the same transaction. On the wire, the commit time MIN stands for an abort.
+ */
 public record RulingsService(ControlPlane controlPlane) {
   private static final Logger LOG = LoggerFactory.getLogger(RulingsService.class);
 

@@ -13,7 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The footprints of a node's recent queries and writes, for advice on localities. Thread-safe. */
+/**
+ * A node's recent queries and writes, for the advice on the localities of tables. For each
+ * statement it counts the calls, and keeps a <b>footprint</b>: how the statement finds and writes
+ * rows, without any values. Statements count as the same if they have the same <b>shape</b>, which
+ * is their text without its constants. Thread-safe.
+ */
 public final class ObservedStatements {
   /**
    * Computing a footprint costs as much as an EXPLAIN, so it is done only once in this many calls,
@@ -32,13 +37,15 @@ public final class ObservedStatements {
   /**
    * What one call has shown.
    *
-   * @param reasons why it needs other regions even if the rows that it names are here
+   * @param reasons texts for people that say why the statement needs other regions even if the rows
+   * that it names are in this region
    */
   public record Sample(Footprint footprint, List<String> reasons) {}
 
   /** The successful calls of one statement. */
   public static final class Observation {
     private final AtomicLong calls = new AtomicLong();
+    /** The calls that have returned or changed no row. */
     private final AtomicLong emptyCalls = new AtomicLong();
     private final AtomicLong roundTrips = new AtomicLong();
     private volatile Sample sample = new Sample(Footprint.NONE, List.of());

@@ -11,14 +11,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What one session does. Its own thread reports; any thread may read, and signal it. */
+/**
+ * What one SQL session does, for views such as {@code pg_stat_activity} and {@code pg_locks}, and
+ * for the node's statistics of statements. Only the session's own thread reports. Any thread may
+ * read the state, and cancel or terminate the session.
+ *
+ * <p>The <b>shape</b> of a statement is its text without its constants, so statements that differ
+ * only in those are counted together.
+ */
 public final class SessionActivity {
   /**
    * The session at one moment.
    *
-   * @param state in PostgreSQL's words
+   * @param state in PostgreSQL's words, such as {@code idle} or {@code active}
    * @param since when it got this state
-   * @param shape that of the running statement, or of the last one
+   * @param shape the shape of the running statement, or of the last one
    */
   public record Now(
       String application,
@@ -41,8 +48,11 @@ public final class SessionActivity {
   // Only for the session's thread.
   private final Map<String, Work> workOfStatement = new HashMap<>();
   private boolean canSignal;
+  /** Whether the first {@code report} has added the session to the node's list. */
   private boolean isListed;
+  /** The result of {@code backends}, kept until the next {@code report}. */
   private @Nullable WaitGraph seen;
+  /** The statement that {@code observe} has noted, until {@code count} adds its result. */
   private ObservedStatements.@Nullable Observation running;
 
   /**
@@ -140,7 +150,7 @@ public final class SessionActivity {
     return seen;
   }
 
-  /** Lists long work until the caller closes it. */
+  /** Shows operators a long pass over rows, until the caller closes the result. */
   public Work beginWork(String what) {
     return node.work.begin(what, isListed ? pid : 0);
   }
@@ -157,6 +167,10 @@ public final class SessionActivity {
     }
   }
 
+  /**
+   * Publishes the session's new state, and drops what was kept for the statement before: its long
+   * work and its view of the backends.
+   */
   public void report(Now next) {
     seen = null;
     endWorkOfStatement();
@@ -168,8 +182,9 @@ public final class SessionActivity {
   }
 
   /**
-   * Notes a call of the running statement. Only few calls evaluate {@code sample}, which computes
-   * the footprint.
+   * Notes a call of the running statement, for the advice on the localities of tables. That advice
+   * needs the statement's footprint: how it finds and writes rows. Computing it costs as much as an
+   * {@code EXPLAIN}, so only few calls evaluate {@code sample}.
    */
   public void observe(
       List<String> searchPath, long schemaVersion, Supplier<ObservedStatements.Sample> sample) {
@@ -178,6 +193,7 @@ public final class SessionActivity {
     running.addCall(schemaVersion, sample);
   }
 
+  /** Adds the calls, rows and time of a statement that has ended to the node's totals. */
   public void count(String shape, NodeActivity.Totals run) {
     node.count(new NodeActivity.Shape(user, shape), run);
     if (running != null) {

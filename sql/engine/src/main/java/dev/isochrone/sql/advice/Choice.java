@@ -1,10 +1,12 @@
 package dev.isochrone.sql.advice;
 
 /**
- * Where the rows of one table live.
+ * Where the rows of one table should live. The advice on localities makes one such choice for each
+ * table.
  *
- * @param column the number of the column that tells a row's home; 0 for none
- * @param parent the OID of the table that it follows; 0 for none
+ * @param column for {@code HOME_OF}, the number of the column that refers to the parent row; 0 for
+ * none
+ * @param parent for {@code HOME_OF}, the OID of the parent table; 0 for none
  */
 public record Choice(Kind kind, int column, int parent) {
   public static final Choice GLOBAL = new Choice(Kind.GLOBAL, 0, 0);
@@ -13,9 +15,13 @@ public record Choice(Kind kind, int column, int parent) {
 
   /** The options of {@code ALTER TABLE}. */
   public enum Kind {
+    /** Each row lives in the home of its parent row: the table <b>follows</b> its parent. */
     HOME_OF,
+    /** Every region reads all rows locally, and a write needs all regions. */
     GLOBAL,
+    /** All rows have the same home. */
     ONE_HOME,
+    /** Each row has a home of its own. */
     BY_ROW
   }
 

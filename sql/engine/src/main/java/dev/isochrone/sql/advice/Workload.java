@@ -12,11 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tables, and the statements that use them. Immutable. */
+/**
+ * The input of the advice on localities, which proposes where the rows of each table should live:
+ * the tables, and how often which statements use them. A statement is known by its
+ * <b>footprint</b>, which says how it finds and writes rows. Tables are named by their OIDs.
+ * Immutable.
+ */
 public final class Workload {
   /**
-   * A table with at most this many writes, and at most 1 % of all calls, counts as only having been
-   * filled, or seeded.
+   * A table with at most this many writes, and at most 1 % of all calls, counts as <b>seeded</b>:
+   * it was filled once, and the application only reads it.
    */
   public static final int SEED_WRITES_MAX = 10;
 
@@ -75,8 +80,8 @@ public final class Workload {
   }
 
   /**
-   * This workload without the statements that only write seeded tables; see {@code
-   * SEED_WRITES_MAX}.
+   * This workload without the statements that only write seeded tables (see {@code
+   * SEED_WRITES_MAX}), so that the advice treats those tables as never written.
    */
   Workload withoutSeeds() {
     long limit = Math.min(SEED_WRITES_MAX, calls() / 100);

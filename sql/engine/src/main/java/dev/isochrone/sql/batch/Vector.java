@@ -9,8 +9,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of one scalar, by the rows of a batch. A value is <b>small</b> if a {@code long} and a
- * scale stand for it, and sort like it. Any other value is an object, or null. Not thread-safe.
+ * One column of a batch of rows: the values of one expression, by row number. A value is
+ * <b>small</b> if a {@code long} and a scale stand for it, and sort like it; for example, 12.34 is
+ * 1234 with the scale 2. Small values need no object each. Any other value is an object, or null.
+ * Not thread-safe.
  */
 public final class Vector {
   /** What small values mean. Dates are days, and timestamps are microseconds, as in documents. */

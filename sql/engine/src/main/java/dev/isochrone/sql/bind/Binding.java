@@ -55,8 +55,10 @@ public final class Binding {
   }
 
   /**
-   * Binds a statement. If it turns out that a lookup could take values out of their residency
-   * domain, it binds again, and tells the planner which tables must not be sent such values.
+   * Binds a statement. A lookup sends values of one table to the partitions of another, which could
+   * take them out of their residency domain. So if the statement turns out to read <b>distant</b>
+   * tables, which are stored outside the domain of another table that it reads, it is bound again.
+   * The planner then knows which tables must not be sent such values.
    */
   public static <T> T bind(
       Library library, Context context, List<Type> parameterTypes, Function<Binding, T> binder) {
@@ -92,6 +94,7 @@ public final class Binding {
     return site.reads();
   }
 
+  /** What the statement reads and writes, for the checks of the user's functions that it calls. */
   public CallSite site() {
     return site;
   }
@@ -131,6 +134,7 @@ public final class Binding {
     isLocking = true;
   }
 
+  /** Sets the listener that is told what the names in the text of one view mean. */
   void report(NameListener listener) {
     viewText = Optional.of(listener);
   }
@@ -141,7 +145,10 @@ public final class Binding {
         text -> scope.view().filter(own -> own.oid() == text.view().oid()).isPresent());
   }
 
-  /** See {@link Queries#keysOfGroups}. */
+  /**
+   * The OIDs of the tables whose primary keys, in a {@code GROUP BY}, let the statement select
+   * ungrouped columns. Binders add to the set.
+   */
   Set<Integer> keysOfGroups() {
     return keysOfGroups;
   }

@@ -23,7 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Creates and finds collations and extensions. */
+/**
+ * Creates and finds collations and extensions. Each is stored as a table without rows, whose name
+ * begins with {@code sql_collation_} or {@code sql_extension_}. Only built-in extensions can be
+ * created, and {@code plpgsql} always exists. An {@code Edit} is the running DDL statement, with
+ * its draft of the schema.
+ */
 final class AddOns {
   private static final Set<String> OPTIONS =
       Set.of("locale", "lc_collate", "lc_ctype", "provider", "deterministic");

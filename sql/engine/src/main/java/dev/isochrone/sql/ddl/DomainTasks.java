@@ -94,8 +94,13 @@ public final class DomainTasks {
 
   /**
    * Validates the rows of this domain, and arranges that for the other domains. If the transaction
-   * has edited the table, they follow at its commit. Otherwise the index or constraint is committed
-   * already, and they validate at once.
+   * has edited the table, they follow at its commit, by the tasks in its {@code domainLog}.
+   * Otherwise the index or constraint is committed already, and they validate at once. A table is
+   * <b>divided</b> if its rows lie in several domains.
+   *
+   * <p>The task's arguments are the number of the index or constraint (the {@code Part}), the
+   * number of a column that must not be null or else 0, and the result of {@code
+   * hasPrivateParents}.
    */
   static void validate(Editor editor, Validation work) {
     Context context = editor.context();
@@ -140,7 +145,13 @@ public final class DomainTasks {
             .isPresent();
   }
 
-  /** Runs a task, given the schema before the last edit. */
+  /**
+   * Runs a task, given the schema before the last edit. A {@code SESSION} task precedes another
+   * one, and passes on the gateway's settings. {@code REQUIRE_EMPTY} fails if this domain has rows
+   * of a table that the transaction has scanned, because the gateway has not seen them. {@code
+   * REQUIRE_UNREFERENCED} fails if a row here refers to one of the keys that the gateway removes
+   * from a parent table.
+   */
   public void run(Task task, Schema former) {
     Table table = (Table) context.schema().relation(task.tableOid()).orElseThrow();
     transaction.statement().renew();

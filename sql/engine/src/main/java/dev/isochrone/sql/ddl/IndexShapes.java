@@ -35,7 +35,12 @@ import java.util.stream.Stream;
 
 /**
  * Binds and checks the <b>shape</b> of an index: its keys, included columns, predicate and method.
- * A key is <b>plain</b> if it is a column and no expression.
+ * To bind an expression is to resolve its names and types against the table. A shape refers to
+ * columns by their numbers, and keeps expressions and the predicate as SQL text. A key is
+ * <b>plain</b> if it is a column and no expression.
+ *
+ * <p>The {@code Edit} that the methods take is the running DDL statement, with its draft of the
+ * schema.
  */
 final class IndexShapes {
   private IndexShapes() {}
@@ -135,6 +140,10 @@ final class IndexShapes {
     }
   }
 
+  /**
+   * Binds and checks one key. Its term has the number of a plain key's column, or else 0 and the
+   * text of the expression.
+   */
   private static IndexShape.Term term(
       Edit edit, Table table, IndexMethod method, Definition.IndexKey key) {
     RowExpression bound =
@@ -184,6 +193,11 @@ final class IndexShapes {
         "predicate");
   }
 
+  /**
+   * Throws unless the method can index this type with this operator class. An inverted index, such
+   * as GIN, has an entry for each token of a value, such as an element of an array. It also accepts
+   * some types without tokens; such a key has no effect, and gets a notice.
+   */
   private static void checkKey(
       Edit edit, IndexMethod method, Type type, Optional<String> operatorClass) {
     if (method.isInverted()) {
@@ -207,6 +221,11 @@ final class IndexShapes {
     Indexes.checkIndexable(edit, type);
   }
 
+  /**
+   * Returns the text to store for an expression or predicate, or throws if an index can't use it.
+   *
+   * @param role names it in the error message
+   */
   private static String textOf(RowExpression bound, String role) {
     if (!isImmutable(bound)) {
       throw SqlState.INVALID_OBJECT_DEFINITION
@@ -221,6 +240,11 @@ final class IndexShapes {
     return bound.text(/* isPretty= */ false);
   }
 
+  /**
+   * Whether an expression always has the same value for the same row. A user's function is trusted
+   * if it is declared {@code IMMUTABLE}. Any other part must also be portable, that is, computable
+   * without the session and the schema.
+   */
   static boolean isImmutable(RowExpression bound) {
     return Scalars.parts(bound.scalar())
         .allMatch(part ->

@@ -27,9 +27,13 @@ import java.util.function.Consumer;
  * 'customer_id')}.
  *
  * <p>The homes of rows are the values of one column: a visible one that {@code home_column} names,
- * or else the hidden {@code sql_home}. The home is a part of the stored key, so each change
- * rewrites the table. To <b>spread</b> a table gives it a locality, and to <b>pin</b> it takes the
- * locality away.
+ * or else the hidden {@code sql_home}. With {@code home_of}, a row gets the home of the parent row
+ * that this column refers to; the locality is then <b>inherited</b>. The home is a part of the
+ * stored key, so each change rewrites the table. To <b>spread</b> a table gives it a locality, and
+ * to <b>pin</b> it takes the locality away, which the option {@code home} asks for.
+ *
+ * <p>An {@code Edit} is one attempt of a DDL statement, with its draft of the schema. Each change
+ * replaces the table's object, so {@code edit.current} finds its newest form.
  */
 record Localities(TableOptions options) {
   /** The options that change nothing but the homes of rows. */
@@ -249,8 +253,9 @@ record Localities(TableOptions options) {
 
   /**
    * Creates or drops the hidden table of the primary key's entries, as the next layout of a table
-   * needs. The key needs entries if it can't be the stored key, or if it needs claims to stay
-   * unique across homes.
+   * needs. Normally the primary key is the stored key of the rows, and has no entries ({@code
+   * isKey}). It needs entries if it can't be the stored key, or if it needs claims to stay unique
+   * across homes.
    */
   static TableDefinition fitKey(Edit edit, Table table, TableDefinition next, Placement placement) {
     Optional<Part.Indexed> key = next.primaryKey();

@@ -18,7 +18,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The option {@code ttl}: none, an interval, a column, or a column plus an interval. */
+/**
+ * The table option {@code ttl}, which says when rows expire: {@code none}, an interval after a
+ * row's last write ({@code 30 days}), the time in a column ({@code expires_at}), or a column plus
+ * an interval ({@code created_at + 30 days}).
+ */
 final class TtlOption {
   private static final Pattern WITH_INTERVAL = Pattern.compile("(?:([^+]+)\\+\\s*)?(\\d.*)");
 

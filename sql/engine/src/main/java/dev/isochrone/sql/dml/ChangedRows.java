@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sees each row that a statement changes: it counts the row, checks the policies of row security,
- * and computes {@code RETURNING}.
+ * and computes {@code RETURNING}. The policies and {@code RETURNING} may read generated columns, so
+ * {@code checks.generate} computes those first.
+ *
+ * <p>Expressions read a row from {@code slots}: one place for each column of the table, and a last
+ * one for the row's key.
  */
 final class ChangedRows {
   private final Table table;
@@ -67,6 +71,7 @@ final class ChangedRows {
 
       long uses = run.context().functions().useCount(table);
       returned.add(run.evaluate(returning));
+      // A function in RETURNING that has used the table has done so before the row is written.
       if (run.context().functions().useCount(table) != uses) { // The function has missed this row.
         throw SqlException.notSupported(
                 "a volatile function in RETURNING that uses the written table")

@@ -9,7 +9,13 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.Defaults;
 import org.jspecify.annotations.Nullable;
 
-/** The default of a column. */
+/**
+ * The default of a column as an expression, for a write that says {@code DEFAULT} or gives the
+ * column no value. The default's own expression is bound (its names and types are resolved) only
+ * when it is evaluated or {@code resolve} is called.
+ *
+ * @param position the column's position in the table
+ */
 record DefaultValue(Library library, Table table, int position) implements Scalar {
   /**
    * Replaces a {@code DefaultValue} by the bound expression of its default, for code that inspects
@@ -36,7 +42,10 @@ record DefaultValue(Library library, Table table, int position) implements Scala
     return new Defaults(library, run.context()).of(table, position);
   }
 
-  /** Any default counts as volatile, because its expression is not bound yet. */
+  /**
+   * Any default counts as volatile, because its expression is not bound yet. So this is true
+   * exactly if the column has a default and is not generated, and {@code resolve} relies on that.
+   */
   @Override
   public boolean isVolatile() {
     return table.columns().get(position).effectiveDefault().isPresent()

@@ -23,13 +23,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Predicts the regions of the rows that a statement names, without reading any row.
+ * Predicts the regions of the rows that a statement names, without reading any row. {@code EXPLAIN}
+ * and the choice of the region that runs a statement use these predictions.
  *
  * <p>With homes by row, only a read shows where a row is. So a prediction assumes either that the
  * rows are in the <b>near</b> home, the one that belongs to the region {@code here}, or that they
  * can be in any home.
  *
- * @param here the region in which the statement would run
+ * @param here the region in which the statement would run. It differs from {@code
+ * store().region()}, the gateway's region, if the statement would be forwarded
  * @param areRowsHere whether to assume that a search for a row's home ends in the near one
  */
 record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
@@ -49,6 +51,7 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
             .noneMatch(part -> part instanceof Subquery || part instanceof ValueSlot);
   }
 
+  /** The regions of all homes of a table. */
   Set<Region> all(Table table) {
     return table.locality().isPresent()
         ? named(table, table.homes())
@@ -71,7 +74,14 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     return (table.isGlobal() || (table.isByRow() && areRowsHere)) ? near(table) : all(table);
   }
 
-  /** The regions of the rows that a scan reads. */
+  /**
+   * The regions of the rows that a scan reads. It is this region alone if the transaction reads the
+   * local copy, and all homes if nothing narrows the scan.
+   *
+   * <p>An index path {@code namesHomes} if it reads only the homes that the conditions allow. A
+   * scan {@code isConfined} if its rows have homes by their values, and it reads only some of these
+   * homes. A path {@code isSpread} if its equalities lack a part of the partition key.
+   */
   Set<Region> of(TableScan scan) {
     Table table = scan.table();
     if (run.context().transaction().readsCopy(table.spec())) {
@@ -108,7 +118,11 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     return scan.ways(run).stream().findFirst().orElse(List.of());
   }
 
-  /** Returns the regions that have an index's entries for the rows in the regions {@code rows}. */
+  /**
+   * Returns the regions that have an index's entries for the rows in the regions {@code rows}.
+   * These are the same regions if the entries are stored with their rows, and otherwise all homes
+   * of the index's hidden table.
+   */
   Set<Region> ofEntries(Index index, Set<Region> rows) {
     if (!index.hasEntries() || index.table().locality().isPresent()) {
       return rows;
@@ -119,7 +133,10 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
         : store().homes(entries, Optional.empty());
   }
 
-  /** The regions that a call of {@code nextval} asks for a block. Empty for other scalars. */
+  /**
+   * The regions that a call of {@code nextval} asks for a block of sequence values. Empty for other
+   * scalars.
+   */
   Set<Region> ofSequence(Scalar value) {
     if (!(isNextval(value) && value.operands().get(0).evaluate(run) instanceof Long oid)) {
       return Set.of();

@@ -25,7 +25,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a fragment that reads the {@link Partition} of its run. */
+/**
+ * A leaf of a fragment's plan. A <b>fragment</b> is a part of a query that runs at a partition, one
+ * page at a time, and this node reads the rows of that {@link Partition}. It gets them from the
+ * {@link Pager}, which decides where the page ends.
+ */
 sealed interface LocalRead extends Node {
   /** Reads the {@link Pager}, which a fragment's run passes as its only parameter. */
   Scalar PAGER = new Scalar.Parameter(Types.VOID, 0);
@@ -67,7 +71,9 @@ sealed interface LocalRead extends Node {
   }
 
   /**
-   * The rows of a colocated table.
+   * A lookup for a join: the rows of a colocated table whose keys begin with some values. A table
+   * is colocated if these rows have the partition key of the scanned row, and so lie in the same
+   * partition. A null value finds no row.
    *
    * @param scalars the first values of their keys
    * @param types those of the key's columns

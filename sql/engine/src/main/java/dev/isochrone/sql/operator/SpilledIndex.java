@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RowIndex} that is too large for memory, and so lies in the statement's file. The hashes
- * divide its rows into <b>parts</b>, each of which has its rows in the order of their arrival. A
- * search takes the first of these ways that applies:
+ * The rows of a hash join's table ({@link RowIndex}) when they are too large for memory, and so lie
+ * in the statement's temporary file. The hashes divide the rows into <b>parts</b>, each of which
+ * has its rows in the order of their arrival. The builder calls {@code add} for each row and then
+ * {@code finish}. After that, a search for a hash takes the first of these ways that applies:
  * <ol>
  * <li>A join has loaded the part of the hash into memory ({@code keep}).
  * <li>A join has computed the answer ahead ({@link PartitionedSearches}).
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <li>The search reads one block of a sorted copy of its part ({@link SortedPart}).
  * </ol>
  *
- * <p>A join uses the first two ways for a <b>round</b> of many outer rows; see {@link OuterRows}.
+ * <p>The last two ways are slow. So a join that searches often collects many outer rows, a
+ * <b>round</b>, and serves them by one pass over the parts, in one of the first two ways. {@link
+ * OuterRows} does that.
  */
 final class SpilledIndex extends RowIndex {
   private static final int PARTS_MAX = 256;
@@ -39,14 +42,18 @@ final class SpilledIndex extends RowIndex {
 
   private final Memory.Account memory;
   private final List<FileQueue> parts;
+  /** For each part, its copy sorted by hash; null until a search needs it. */
   private final @Nullable SortedPart[] sorted;
   private long rowCount;
   private long bytes;
   /** How many searches have read the file by themselves since the last round began. */
   private long searches;
+  /** How much single searches have read by scanning whole parts. */
   private long scannedBytes;
   private boolean hasHadRound;
+  /** The answers that a join has computed ahead; null if none has. */
   private @Nullable PartitionedSearches prepared;
+  /** The part {@code keptPart} in memory; null if no part is loaded. */
   private @Nullable RowIndex kept;
   private int keptPart;
 
@@ -84,7 +91,11 @@ final class SpilledIndex extends RowIndex {
     return (int) ((Integer.toUnsignedLong(hash * SPREAD) * parts.size()) >>> Integer.SIZE);
   }
 
-  /** Whether single searches have read so much that one pass over all rows pays. */
+  /**
+   * Whether single searches have read so much that a round, with its pass over all rows, pays.
+   * Before the first round, a search counts as the scan of a part, and the limit is a quarter of
+   * all bytes. Later a search counts as one block, and the limit is half of the bytes.
+   */
   boolean isWorthPartitioning() {
     return searches > (hasHadRound ? bytes / SortedPart.BLOCK_BYTES / 2 : parts.size() / 4);
   }
@@ -104,7 +115,8 @@ final class SpilledIndex extends RowIndex {
   }
 
   /**
-   * Lets searches take their rows from these answers, as long as they come in the announced order.
+   * Lets searches take their rows from answers that were computed ahead. That works as long as the
+   * searches come in the order in which their hashes were given to {@code next}.
    */
   void use(PartitionedSearches next) {
     prepared = next;

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Finds the homes of a statement's scans from its {@link Equalities}, before any join is ordered.
- * Every way to read a table then stays in these homes, so no estimate decides whether the statement
- * needs another region.
+ * These are the values that columns must equal: from {@code o.tenant = 7 AND l.tenant = o.tenant}
+ * it follows that {@code l.tenant} is 7. Every way to read a table then stays in these homes, so no
+ * estimate decides whether the statement needs another region.
  *
  * <pre>
  *   a scan whose                                          reads the homes
@@ -36,6 +37,10 @@ import java.util.stream.Stream;
  *   unique columns are constant                           of those rows
  *   rows are parents, children or the same as another's   of the other scan
  * </pre>
+ *
+ * <p>The {@code home_of} column refers to the parent row, whose home the row shares. The result is
+ * not a list of regions, but a {@code ScanHomes}, which says how a run finds them. It is stored in
+ * the scan itself, as its {@code implied()} homes.
  */
 final class HomeInference {
   /**

@@ -19,15 +19,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * How an input of a join finds the partners of the rows before it, from best to worst. No estimate
- * counts here.
+ * How an input of a join finds the partners of the rows before it, from best to worst. The
+ * optimizer adds the inputs of a join one by one, and uses this class to give each order a penalty.
+ * The penalty follows from the conditions and indexes alone, so a wrong estimate of rows can't
+ * change it.
+ *
+ * <p>A "slot" here is a {@code ValueSlot}: the place of one column in the current row.
  */
 enum JoinLink {
-  /** By an equality, or one of the sides has at most one row. */
+  /** By an equality or a search of an index, or one of the sides has at most one row. */
   DIRECT(0),
-  /** It tests all pairs. */
+  /** By testing the join's conditions on all pairs of rows. */
   LOOP(1),
-  /** All pairs are partners. */
+  /** No condition relates it to the rows before, so all pairs are partners. */
   PRODUCT(2);
 
   private final int penalty;
@@ -37,8 +41,9 @@ enum JoinLink {
   }
 
   /**
-   * An order of joins with a smaller sum is better, whatever its cost. A loop outweighs all
-   * penalties of {@link JoinWidth}.
+   * An order of joins with a smaller sum of penalties is better, whatever its estimated cost. The
+   * factor lets one loop outweigh the penalties of {@link JoinWidth}, which are for orders that
+   * multiply rows without need.
    */
   int penalty() {
     return penalty * JoinWidth.INPUTS_MAX;
@@ -62,6 +67,8 @@ enum JoinLink {
       return DIRECT;
     }
     Node read = input instanceof TableScan scan ? indexes.apply(scan, conditions) : input;
+    // Without an equality, the conditions may still allow a search: through an index with a value
+    // of the joined rows, or within an input that itself reads those rows.
     boolean isSearched =
         read instanceof TableScan scan
             ? scan.path().stream()

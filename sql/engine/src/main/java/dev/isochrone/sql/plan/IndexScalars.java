@@ -7,13 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The keys and the predicate of an index, over the slots of a scan of its table. */
+/**
+ * Gives the keys and the predicate of an index as expressions over a scan of its table, so that the
+ * planner can compare them with the expressions of a query. {@code slots} has, for each column of
+ * the table, the place in which the scan puts its value.
+ */
 public final class IndexScalars {
   private IndexScalars() {}
 
   public static List<Scalar> keys(Index index, List<ValueSlot> slots) {
     List<Scalar> keys = new ArrayList<>();
     for (int at : index.columns()) {
+      // A position of -1 stands for a key that is an expression.
       keys.add(at < 0 ? over(index.expression(keys.size()), slots) : slots.get(at));
     }
     return keys;

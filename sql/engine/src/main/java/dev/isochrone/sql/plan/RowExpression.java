@@ -10,7 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An expression over the columns of one row. Immutable. */
+/**
+ * A bound expression over the columns of one row, such as a default, a check, or a key of an index.
+ * Immutable.
+ *
+ * <p>Expressions read their inputs from <b>slots</b>, numbered places in an array of values. {@code
+ * slots} has the slot of each column of the row, and {@code slotCount} is the size of that array.
+ */
 public class RowExpression implements Formula {
   private static final Object[] NO_PARAMETERS = {};
 

@@ -21,8 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints scalars as {@code pg_get_expr} does. Without subqueries and {@link Scalar.Let}, the text
- * parses to an equal scalar.
+ * Prints scalars, that is, bound expressions, as SQL text, as {@code pg_get_expr} does. Without
+ * subqueries and {@link Scalar.Let}, the text parses to an equal scalar. In the private methods,
+ * {@code around} says how tightly the place of an expression needs it to bind.
  *
  * @param isPretty whether to leave out the parentheses that precedence implies
  * @param isQualified whether columns have the names of their tables
@@ -169,7 +170,9 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
 
   /**
    * The SQL name of a routine. The internal name of an extension's routine begins with the
-   * extension's name and a dot, which are replaced by the extension's schema.
+   * extension's name and a dot, which are replaced by the extension's schema. A built-in function
+   * that a user's function of the same name would hide ({@code isYielding}) gets {@code
+   * pg_catalog}.
    */
   private String functionName(String routine) {
     int dot = routine.indexOf('.');

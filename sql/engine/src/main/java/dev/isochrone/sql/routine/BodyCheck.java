@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Finds the errors in the body of one function without running it. It plans each statement once, in
- * the order of the text, so a record has the type of the last assignment above it.
+ * Finds the errors in the body of one function without running it. It plans each statement of
+ * PL/pgSQL once, in the order of the text, so a variable of type {@code record} has the type of the
+ * last assignment above it. {@code Types.RECORD} also stands for any type that is not known.
  */
 final class BodyCheck {
   /**
@@ -30,7 +31,9 @@ final class BodyCheck {
   private final FunctionRunner runner;
   private final Host host;
   private final List<Functions.BodyError> errors = new ArrayList<>();
+  /** The row type of each cursor's query, by the cursor's name. */
   private final Map<String, Type> cursors = new HashMap<>();
+  /** The line that is being checked, for the errors. */
   private int line;
 
   BodyCheck(FunctionRunner runner, Host host) {

@@ -6,9 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells whether a change of a table concerns the transactions that have only read or locked its
- * rows, such as the writers of its children. DDL waits for these transactions exactly if the change
- * would fail their commits, so the lock and the commit ask the same question. Pure.
+ * Tells whether DDL on a table concerns the running transactions that use the table. {@code
+ * keepsWrites} answers for those that have written it. {@code keepsReads} answers for those that
+ * have only read or locked its rows, such as the writers of its children. DDL waits for these
+ * transactions exactly if the change would fail their commits, so the lock and the commit ask the
+ * same question. Pure.
+ *
+ * <p>A <b>part</b> of a table's definition is an index, a constraint, a trigger or the like.
  */
 public final class Compatibility {
   private Compatibility() {}
@@ -59,6 +63,10 @@ public final class Compatibility {
             .allMatch(part -> old.parts().contains(part) || canArrive(part, old));
   }
 
+  /**
+   * Whether readers can ignore what becomes of an old part: it is a trigger, is unchanged, or has
+   * only been validated.
+   */
   private static boolean isKept(Part part, TableDefinition table, List<Part> next) {
     return part instanceof Part.Trigger
         || next.contains(part)

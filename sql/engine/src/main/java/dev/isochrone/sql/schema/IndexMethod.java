@@ -4,7 +4,10 @@ import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlState;
 import java.util.stream.Stream;
 
-/** What follows {@code USING}. Definitions store the position in this list. */
+/**
+ * The method of an index: what follows {@code USING} in {@code CREATE INDEX}, with PostgreSQL's
+ * OID. Stored definitions name a method by its position in this enum, so the order must not change.
+ */
 public enum IndexMethod {
   BTREE(403),
   /** Stored as a B-tree, like {@link #BRIN}. */
@@ -13,7 +16,7 @@ public enum IndexMethod {
   GIN(2742),
   /** Stored as {@link #GIN}. */
   GIST(783),
-  /** It has no entries. */
+  /** Accepted for compatibility, but such an index stores no entries. */
   SPGIST(4000);
 
   private final int oid;
@@ -34,7 +37,10 @@ public enum IndexMethod {
     return oid;
   }
 
-  /** Whether a row has an entry for each of its {@link IndexTokens}. */
+  /**
+   * Whether a row has an entry for each token of its value ({@link IndexTokens}), such as each
+   * element of an array, instead of one entry for the whole value.
+   */
   public boolean isInverted() {
     return this == GIN || this == GIST || this == SPGIST;
   }

@@ -28,9 +28,16 @@ import java.util.stream.Stream;
  * SCHEMA}, which is a {@code Namespace}. Immutable; callers cache it while the stored tables are
  * the same. It builds relations on demand from its {@link Definitions}.
  *
- * <p>SQL names are resolved in one {@link Database}: the default one, unless {@link #in} has chosen
- * a database. Lists such as {@code tables} have the objects of all databases until {@code in} has
- * chosen one. Ids, OIDs and stored names are unique in the cluster.
+ * <p>Every object, also a view, function or role, is a stored table with a definition: a {@code
+ * SqlObject}. Its <b>OID</b> is the number that SQL shows. Its <b>id</b> is a random number by
+ * which other definitions refer to it, and is 0 if no definition is stored. A <b>copy</b> is an
+ * object that a restore has stored under another name. It has the id of its original, so lookups
+ * through ids leave it out. A <b>part</b> of a table is an index, constraint or trigger.
+ *
+ * <p>SQL names are resolved in one {@link Database}, which consists of the stored namespaces with
+ * one prefix, such as {@code shop__}. That is the default database, whose prefix is empty, unless
+ * {@link #in} has chosen another. Lists such as {@code tables} have the objects of all databases
+ * until {@code in} has chosen one. Ids, OIDs and stored names are unique in the cluster.
  */
 public final class Schema {
   public static final String PUBLIC = "public";
@@ -345,7 +352,7 @@ public final class Schema {
     return definitions.storedAs(storedName);
   }
 
-  /** See {@link ObjectDefinition#id}. */
+  /** Finds an object by the id in its definition, which is not the id of its stored table. */
   public Optional<SqlObject> object(long id) {
     return definitions.withId(id);
   }
@@ -415,7 +422,7 @@ public final class Schema {
     return relations(Table.class);
   }
 
-  /** See {@link ObjectDefinition#id}. */
+  /** Finds a table by the id in its definition, which is not the id of its stored table. */
   public Optional<Table> table(long id) {
     return object(id).flatMap(this::asTable);
   }

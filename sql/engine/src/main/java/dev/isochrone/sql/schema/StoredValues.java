@@ -133,6 +133,7 @@ public final class StoredValues {
     } else if (value instanceof Value.Bool bool) {
       return bool.value();
     } else if (value instanceof Value.Decimal number) {
+      // A bigint that is stored as a decimal is a counter whose sum no longer fits.
       if (type.is(Types.INT8)) {
         throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE
             .error("a counter has left the range of bigint")
@@ -151,6 +152,8 @@ public final class StoredValues {
       return timestamp(at.micros(), type.is(Types.TIMESTAMPTZ));
     } else if (value instanceof Value.Listing list) {
       return list(type, list.values());
+    // The row has only a reference to a large value, whose bytes are in further rows. The caller
+    // must read those first.
     } else if (Chunks.isReference(value)) {
       throw new LargeValueException();
     }

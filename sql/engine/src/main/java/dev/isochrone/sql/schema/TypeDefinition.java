@@ -10,9 +10,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A composite type or a domain.
+ * A composite type or a domain of SQL ({@code CREATE DOMAIN}).
  *
- * @param shape the attributes as columns. A domain has one column, and its checks as parts
+ * @param shape the attributes, stored like the columns of a table. A domain has one column, and its
+ * {@code CHECK} constraints are the shape's {@code parts}
  */
 public record TypeDefinition(boolean isDomain, TableDefinition shape)
     implements ObjectDefinition.Body {
@@ -29,7 +30,10 @@ public record TypeDefinition(boolean isDomain, TableDefinition shape)
   }
 
   /**
-   * The type that an object defines. Tables and views have row types, if they have their own ids.
+   * The type that an object defines: an enum, a domain, a composite type, or the row type of a
+   * table or view. A row type needs an id of the object's own. So there is none for a table without
+   * a stored definition (id 0), or for a copy that a restore has stored under another name, which
+   * has the id of its original. A row type leaves out the hidden home column.
    */
   static Optional<Type> typeOf(SqlObject object) {
     ObjectDefinition definition = object.definition();

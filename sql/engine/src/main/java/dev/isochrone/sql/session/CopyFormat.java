@@ -51,7 +51,12 @@ record CopyFormat(
     return forced.getOrDefault(option, Set.of()).contains(column);
   }
 
-  /** Checks options with PostgreSQL's rules and states. */
+  /**
+   * Checks options with PostgreSQL's rules and SQLSTATEs.
+   *
+   * @param columns the names of the copied columns
+   * @param isIn true for {@code COPY FROM}, false for {@code COPY TO}
+   */
   static CopyFormat of(
       Control.CopyOptions options, List<String> columns, boolean isIn, Encoding ofClient) {
     Map<String, String> values = values(options.values());

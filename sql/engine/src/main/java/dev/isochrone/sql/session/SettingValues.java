@@ -26,8 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the values of settings. An invalid one throws {@link IllegalArgumentException}, whose
- * message is the hint; one that only PostgreSQL can honor throws 0A000.
+ * Parses the values of settings, as in {@code SET}. A method that returns a string gives the value
+ * in the form in which the setting is kept and shown. An invalid value throws {@link
+ * IllegalArgumentException}, whose message is the hint; a value that only PostgreSQL can honor
+ * throws 0A000 (feature not supported).
  */
 final class SettingValues {
   private static final Pattern SIZE = Pattern.compile("\\s*(\\d{1,9})\\s*(kB|MB|GB|)\\s*");

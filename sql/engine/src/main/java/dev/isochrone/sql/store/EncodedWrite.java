@@ -10,8 +10,9 @@ import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.Optional;
 
 /**
- * A put or deletion in the form that temporary files, blocks and stores have. A large commit
- * encodes each row once, and passes it on like this.
+ * A put or deletion whose key and document are already bytes, as in a transaction's temporary
+ * files, in the blocks that it uploads, and in the store. A large commit encodes each row once, and
+ * passes it on like this.
  *
  * @param tuple the key as a {@link KeyTuple}
  * @param document empty for a deletion

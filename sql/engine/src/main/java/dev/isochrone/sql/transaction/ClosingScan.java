@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan whose rows the commit would have to validate, in a statement that writes. A commit can
- * validate only a limited number of rows. If the scan reaches that limit, it lifts it, usually by
- * closing the table to other writers. It then scans again, and skips the rows that it has returned.
+ * A scan in a statement that writes, whose rows the commit would have to validate, that is, check
+ * that they have not changed. A commit can validate only a limited number of rows. If the scan
+ * reaches that limit, it lifts the limit, usually by closing the table to other writers. It then
+ * starts the scan again, and skips the rows that it has already returned.
  */
 final class ClosingScan extends AbstractIterator<Row> {
   private static final int ROWS_PER_CHECK = 256;
@@ -36,6 +37,8 @@ final class ClosingScan extends AbstractIterator<Row> {
       return endOfData();
     }
     Row row = rows.next();
+    // rowsLeft() is empty if lifting the limit would change nothing, for example because the table
+    // was closed meanwhile. The scan then also starts again, and stops collecting keys.
     if (!hasClosed
         && returned.add(row.key())
         && returned.size() % ROWS_PER_CHECK == 0

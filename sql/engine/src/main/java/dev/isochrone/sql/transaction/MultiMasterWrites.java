@@ -56,6 +56,8 @@ final class MultiMasterWrites {
       return;
     }
     MultiMasterStore store = transaction.multiMaster().orElseThrow();
+    // The rest is the transaction's DDL and its writes to other tables. If there is none, and the
+    // multi-master rows fit one batch, the commit is a single atomic write.
     boolean hasRest = workspace.needsStages() || transaction.size().bytes() > 0;
     boolean isOnlyBatch =
         !hasRest
@@ -99,6 +101,7 @@ final class MultiMasterWrites {
           TableSpec spec = now.schema().stored().byId().get(id);
           if (spec != null) {
             written.put(now.schema().table(spec.name()).orElseThrow(), rows);
+          // The basis is the committed schema, without this transaction's own DDL.
           } else if (!now.basis().stored().byId().containsKey(id)) {
             throw SqlState.SERIALIZATION_FAILURE.error(
                 "a table that the transaction has written was dropped meanwhile");

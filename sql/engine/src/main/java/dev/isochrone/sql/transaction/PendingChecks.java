@@ -36,11 +36,18 @@ public final class PendingChecks {
   private static final int ATTEMPTS_MAX = 20;
 
   public enum Kind {
+    /** The parent that a new or changed child refers to must exist. */
     NEW_CHILD,
+    /** No child may still refer to a parent that was deleted, or whose key has changed. */
     REMOVED_PARENT,
-    /** A parent whose children have not followed it to its new home. */
+    /**
+     * A parent has moved to another home, and its children, the <b>strays</b>, have yet to follow.
+     * This check moves them.
+     */
     MOVED_PARENT,
+    /** A value of a deferrable unique constraint was taken twice, and must be unique by then. */
     DUPLICATE,
+    /** A deferred trigger has yet to fire. */
     TRIGGER
   }
 
@@ -214,8 +221,9 @@ public final class PendingChecks {
   }
 
   /**
-   * Whether a check should run now. Children follow a moved parent as soon as no outer statement
-   * needs their keys. Other checks are due unless they are deferred.
+   * Whether a check should run now. Moving the children of a moved parent changes their keys, so
+   * that is due as soon as no outer statement still needs these keys. Other checks are due unless
+   * they are deferred.
    */
   public boolean isDue(Check check) {
     return check.kind() == Kind.MOVED_PARENT

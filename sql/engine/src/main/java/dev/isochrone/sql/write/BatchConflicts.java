@@ -41,12 +41,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the conflicting rows for a whole batch of {@code INSERT ... ON CONFLICT} in a few requests,
  * where {@link RowWriter#findConflict} needs some for each row. The <b>arbiters</b> are, as in
- * PostgreSQL, the unique indexes that {@code ON CONFLICT} names. The <b>holder</b> of a unique
- * value is the row that has it.
+ * PostgreSQL, the unique indexes that {@code ON CONFLICT} names. A <b>value</b> is a primary key,
+ * or the key of a unique entry of an index. Its <b>holder</b> is the row that has it.
  *
- * <p>It handles only the <b>plain</b> case, in which no row would wait for a lock, fail, or depend
- * on an earlier row of the batch. Otherwise it gives all locks back, and the caller goes on with
- * fewer rows.
+ * <p>{@code tryFind} takes three steps: it computes the values of the new rows ({@code prepare}),
+ * finds and locks their holders ({@code findHolders}), and locks the values of the rows that have
+ * none ({@code claim}). It handles only the <b>plain</b> case, in which no row would wait for a
+ * lock, fail, or depend on an earlier row of the batch. A key that another transaction has locked
+ * is <b>skipped</b> instead of awaited. If the case is not plain, it gives all locks back, and the
+ * caller goes on with fewer rows.
  *
  * <p>The caller also collects the updates of {@code DO UPDATE}, and writes them together. This
  * class tracks their unique values, and says when the order of writes matters.
@@ -72,7 +75,10 @@ public final class BatchConflicts {
   /** The unique values that the updates which are not written yet give up or take. */
   private final Set<Value> changing = new HashSet<>();
 
-  /** Creates a finder that locks the conflicting rows in {@code mode}. */
+  /**
+   * Creates a finder that locks the conflicting rows in {@code mode}, which is a write mode for
+   * {@code DO UPDATE}.
+   */
   public BatchConflicts(
       Context context,
       RowWriter writer,
@@ -92,7 +98,10 @@ public final class BatchConflicts {
     this.mode = mode;
   }
 
-  /** Whether the table's rows have locks, or would have them if it were not closed. */
+  /**
+   * Whether this class can serve the table: its rows have locks, or would have them if it were not
+   * closed.
+   */
   public boolean canFind() {
     return table.spec().attributes().isTransactional()
         && !table.spec().isMultiMaster()

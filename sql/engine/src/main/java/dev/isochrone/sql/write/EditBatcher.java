@@ -9,7 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects any number of updates, or of deletions, and then writes them in batches. All rows give
- * up their unique values before any takes new ones, so {@code SET id = id + 1} succeeds.
+ * up their unique values before any takes new ones, so {@code SET id = id + 1} succeeds. If the
+ * edits need several batches, that takes two passes: one removes the old keys and index entries,
+ * and one adds the new ones.
+ *
+ * <p>For each row that it has locked, a statement calls {@code offer}, which fires the BEFORE
+ * triggers, and then {@code endRow}. It calls {@code finish} after the last row. {@code update},
+ * {@code move} and {@code delete} take an edit without firing the BEFORE triggers.
  */
 public final class EditBatcher implements Edits {
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -49,6 +55,7 @@ public final class EditBatcher implements Edits {
   }
 
   public void update(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
+    // A row whose home comes from its parent may get another home with another parent.
     writer.homes().follow(table, lockedRow, newRow);
     addUpdate(writer.replace(table, lockedRow, newRow));
   }
@@ -82,6 +89,7 @@ public final class EditBatcher implements Edits {
 
   @Override
   public void endRow() {
+    // A trigger or function uses tables, so it must see this row before the next one is computed.
     if (firing.isStepwise()) {
       finish();
       edits = new EditSpool(context, BATCH_BYTES_MAX);

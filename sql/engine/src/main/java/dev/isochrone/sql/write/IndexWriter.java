@@ -44,6 +44,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The transaction locks a unique entry before it writes it, so the second writer of a value
  * waits for the first. In a table with homes by row, a unique value may also have a claim: a second
  * entry in the one home that decides whether the value is free. This class writes those, too.
+ *
+ * <p>A {@code RowEdit.Phase} says whether a call removes the old entries, adds the new ones, or
+ * does both. A large statement makes one pass for each, so that rows can swap unique values.
+ *
+ * <p>A unique index that includes the {@code home_of} column has no claims, because equal values
+ * then mean the same parent, and so normally the same home. {@link StraySiblings} looks for
+ * duplicates among the children that are not in their parent's home.
  */
 public final class IndexWriter {
   private final Index index;
@@ -100,7 +107,8 @@ public final class IndexWriter {
 
   /**
    * Like {@code apply}, for a deferrable unique index. It returns the rows whose values other rows
-   * have. Those get provisional entries, which the transaction must later {@link #settle}.
+   * have. Those get provisional entries, whose keys end with the row's key and so don't collide. No
+   * transaction commits such entries: it must first {@link #settle} them.
    */
   List<@Nullable Object[]> applyWithDuplicates(List<RowEdit> changes, RowEdit.Phase phase) {
     List<@Nullable Object[]> duplicates = new ArrayList<>();
@@ -164,7 +172,7 @@ public final class IndexWriter {
 
   /**
    * The entry of a row's old version. An index under construction has no entry for a row that is
-   * too large, or for which its expression fails.
+   * too large, or for which its expression fails with a data exception (SQLSTATE class 22).
    */
   Optional<Row> oldEntry(@Nullable Object[] row) {
     try {
@@ -250,6 +258,8 @@ public final class IndexWriter {
       }
     }
     forgetLeftOver(holders, added);
+    // The entries for which a duplicate was found. For these, `holders` now names the duplicate
+    // instead of the real holder, so a further row with the value needs this set.
     Set<Key> taken = new HashSet<>();
     for (int i = 0; i < added.size(); i++) {
       Row entry = added.get(i);
@@ -331,6 +341,10 @@ public final class IndexWriter {
     batcher.flush();
   }
 
+  /**
+   * The tokens of a row's old version. An index under construction has none for a row whose value
+   * exceeds a limit, or for which its expression fails.
+   */
   private Set<Bytes> oldTokens(@Nullable Object[] row) {
     try {
       return IndexTokens.of(index, row, context::checkCancelled);
@@ -392,7 +406,9 @@ public final class IndexWriter {
     if (transaction.table(spec).canUnlock()) {
       return new Duplicates(transaction, index.table()).isTaken(index, entry);
     }
-    // The snapshot still has a row that another part of this statement has deleted.
+    // The first read uses the statement's snapshot, which still has a row that another part of this
+    // statement has deleted. So it is skipped for a row that this statement has written
+    // (`isHidden`).
     return (!transaction.table(index.spec()).isHidden(row)
             && read(row, entry, Guard.NONE).isPresent())
         || read(row, entry, Guard.LOCK).isPresent();

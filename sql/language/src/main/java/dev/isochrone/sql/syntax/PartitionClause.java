@@ -3,7 +3,10 @@ package dev.isochrone.sql.syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** What makes a table partitioned, or a partition. */
+/**
+ * What makes a table partitioned, or a partition, in the sense of PostgreSQL's {@code PARTITION
+ * BY}. {@code at} is the position of a clause in the statement's text, for errors.
+ */
 public sealed interface PartitionClause {
   /** How rows are assigned to partitions. Definitions store a constant's position in this list. */
   enum Strategy {

@@ -89,6 +89,9 @@ public final class FirstStart implements AutoCloseable {
     }
   }
 
+  /**
+   * Refuses if this node already runs from a copy of its data directory, and so would vote twice.
+   */
   private static void refuseClone(ZoneNodeConfig config, NodeContext context, Ticker ticker)
       throws IOException, RefusedException {
     try (Channels channels =

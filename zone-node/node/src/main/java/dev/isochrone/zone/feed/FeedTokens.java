@@ -26,6 +26,10 @@ import java.util.TreeMap;
  * a position in the changes of each region. A feed must end if its consumer has read changes that
  * were then lost with their region. So the token also lists the <b>safe</b> regions, whose loss
  * would take away nothing that the consumer has read. Pure.
+ *
+ * <p>The feed of a multi-master table follows the copy in one region instead; {@link CopyTokens}
+ * handles that. An ended feed is refused with {@code gone}: the consumer must scan the table, and
+ * begin a new feed.
  */
 final class FeedTokens {
   private FeedTokens() {}
@@ -65,7 +69,7 @@ final class FeedTokens {
     }
     Directory directory = rows.directory();
     // The regions whose failover or loss is known to have taken nothing from the consumer. For a
-    // failover, the heir's replicas have checked that while they read their parts.
+    // failover, the heir's replicas have checked that while they read the changes for this page.
     Set<Origin> checked = new HashSet<>();
     for (Region failed : rows.homeVersions().failovers().keySet()) { // By the heir's replicas.
       directory.region(failed).map(RegionEntry::origin).ifPresent(checked::add);

@@ -11,8 +11,10 @@ import java.util.TreeMap;
 
 /**
  * Merges the idle notices of a region on their way up its {@link NoticeTree}, and passes those of
- * all regions down. In a large cluster, direct notices from every leader to every node would be too
- * many. Thread-safe; never blocks.
+ * all regions down. In an <b>idle notice</b>, a leader says that its partitions have had no writes
+ * until some time, so that reads of their copies can state a lower staleness. In a large cluster,
+ * direct notices from every leader to every node would be too many, so the nodes of each region
+ * form a tree. Thread-safe; never blocks.
  *
  * <p>A round begins when the root sends a POLL down the tree. Each node then makes its own notices,
  * and for a few milliseconds <b>gathers</b> them and those of its children into one. It sends that

@@ -75,8 +75,12 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    * What the links of all partitions of a node share.
    *
    * @param outboxLimits what the outboxes keep for peers that are away; empty while nothing may be
-   *     dropped, because servers of the first release can't read what follows
-   * @param deletionsKept as for {@link LinkedOutbox}; while it is empty, no lost rows are restored
+   * dropped, because servers of the first release can't read what follows
+   * @param deletionsKept how long regions remember deletions; zero for no limit. It is empty below
+   * format level 3, and then no lost rows are restored, and no late writes are corrected
+   * @param lostRows reads rows from other regions, for a partition that runs on older disks, and
+   * for the search for late writes
+   * @param losses tells the controllers that the partition has lost or given up changes
    */
   public record Context(
       LinkTransport transport,
@@ -165,7 +169,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     this.relocation = new RelocationWork(replica, directory, source.region());
     this.residency = handOver.waitingForDirectory(context.residency());
     this.source = source;
-    // A child has nothing to send until it has copied all its rows.
+    // The child of a split has nothing to send until it has copied all its rows from its parent.
     this.peers = () -> replica.splitPlan().isAdopting(replica.metadata()) ? List.of() : peers.get();
     this.context = context;
   }
@@ -290,6 +294,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       return;
     }
     if (context.outboxLimits().get().isPresent()) {
+      // No server of the first release reads the log any more, so the partition may begin to keep
+      // the conflict records that it needs if a region is lost.
       relay.prepare();
     }
     for (LinkStatus status : running.statuses()) {
@@ -367,8 +373,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   }
 
   /**
-   * Continues to correct the late writes that other regions have. Never blocks or throws; called by
-   * one thread.
+   * Continues an heir's search for late writes that have reached only other regions, and overrides
+   * them, so that no later heir serves them. Never blocks or throws; called by one thread.
    *
    * @param disk may block
    */
@@ -395,6 +401,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
         new CopyTask(
             "relay rows of departed regions",
             /* givesWay= */ false,
+            // The relay waits while a failover's cut may be open, because an heir refuses the
+            // failed region's versions then.
             () ->
                 DepartureRelay.mayMeetCut(directory.get(), replica)
                     ? Optional.empty()

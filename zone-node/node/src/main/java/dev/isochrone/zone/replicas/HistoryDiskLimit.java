@@ -20,8 +20,11 @@ record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
   private record Series(HistoryLog log, int tableId, long bytes) {}
 
   /**
-   * Deletes the oldest segment of the largest series until history fits. Blocks on the disk.
+   * Deletes the oldest segment (a file of former versions) of the largest series, again and again,
+   * until history fits. Blocks on the disk.
    *
+   * @param logs the history of each replica
+   * @param usedFraction how much of the disk is used now
    * @return the bytes that were deleted
    */
   long enforce(Collection<HistoryLog> logs, double usedFraction) {

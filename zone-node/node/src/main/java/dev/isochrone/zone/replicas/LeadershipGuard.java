@@ -37,7 +37,10 @@ public final class LeadershipGuard {
   private final LocalReplicas replicas;
   private final Ticker ticker;
 
-  /** The last transfer of each log. */
+  /**
+   * For each log, the last transfer that was started. Its number counts the attempts, so that each
+   * goes to the next candidate.
+   */
   private final Map<Integer, Attempt> attempts = new HashMap<>();
 
   private record Attempt(int number, long nanos) {}

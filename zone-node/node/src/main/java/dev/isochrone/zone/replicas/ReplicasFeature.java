@@ -16,7 +16,12 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The upkeep of this node's replicas, and the calls of the other members of their groups. */
+/**
+ * Connects this node's replicas to the running node. It schedules their periodic work, such as
+ * closing timestamps, checking the disk, and giving up leadership. It serves the other members of
+ * their Raft groups, which ask for terms and fetch states. And it reports to the controllers how
+ * far the logs have come, and which nodes are known to run.
+ */
 public final class ReplicasFeature implements NodeFeature {
   private static final Duration DISK_CHECK_PAUSE = Duration.ofSeconds(1);
 
@@ -75,7 +80,8 @@ public final class ReplicasFeature implements NodeFeature {
     if (node.controllers().hasControllers()) {
       tasks.every(REPORT_PAUSE, this::report);
     }
-    // Rows that move pause until the logs have frozen the new home version.
+    // Tick at once when the directory changes: a tick lets the logs freeze a new home version, and
+    // writes to the rows that move pause until then.
     node.controllers().onChange(() -> tasks.now(replicas::tick));
   }
 

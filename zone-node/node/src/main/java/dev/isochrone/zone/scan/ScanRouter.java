@@ -39,9 +39,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Locates the rows of a scan, chooses the local replica that may serve it, and opens its segments.
- * If this node can't serve the scan, the refusal names a node or region that can. Thread-safe; only
- * {@code open} reads from a store.
+ * Locates the rows of a scan, chooses the local replica that may serve it, and opens its segments:
+ * {@code locate}, {@code chooseReplica} and {@code open}, in this order. If this node can't serve
+ * the scan, the refusal names a node or region that can. Thread-safe; only {@code open} reads from
+ * a store.
+ *
+ * <p>A <b>segment</b> is what a scan reads in one partition; a plain scan visits the partitions in
+ * the order of their slots. A scan in the order of keys is instead divided into <b>parts</b>, one
+ * request for each partition, whose pages one node merges. A scan has a home only if it lies within
+ * one partition key.
+ *
+ * <p>A leader is <b>confirmed</b> if a majority of the replicas says that it still leads. A caller
+ * that has a directory says in {@code routedBy} by which version of the home rule, and by which
+ * home epoch, it has routed the scan.
  */
 final class ScanRouter {
   private final ScanManager.Context context;
@@ -342,6 +352,9 @@ final class ScanRouter {
    */
   private static Optional<Refusal> checkDirectoryAndRouting(LocatedScan scan) {
     Optional<RequestHeader.RoutedBy> routedBy = scan.request().header().routedBy();
+    // From HomeVersions.FIRST on, rule versions and epochs are home versions, and so can be
+    // compared with the home version of this node's directory. Lower numbers need no newer
+    // directory.
     int rule = routedBy.map(RequestHeader.RoutedBy::ruleVersion).orElse(0);
     if (HomeVersions.isOfRelocation(rule)
         && rule > scan.directory().overrides().versions().current()) {
@@ -478,6 +491,7 @@ final class ScanRouter {
         .findFirst();
   }
 
+  /** Refuses a leader's scan in the rows' home region while the rows may be moving in or out. */
   private Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
     return scan.isLeaderRequired() && isHome(scan)
         ? scanStaleness.checkOwned(scan, metadata)

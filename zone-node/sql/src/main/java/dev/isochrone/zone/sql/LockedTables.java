@@ -17,11 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The part of one owner's table locks that involves the homes of the tables. Its calls block.
+ * The part of one owner's table locks that involves the homes of the tables. An owner is for
+ * example a transaction. Its calls block.
  *
- * <p>It registers this node with the homes before a first lock ({@code visit}), and names the nodes
- * that vote on a strong lock ({@code address}). While a lock excludes writers, it also watches
- * whether any write has passed it nevertheless ({@code watch}).
+ * <p>Ordinary reads and writes take <b>weak</b> locks, which don't conflict with each other, and so
+ * stay on their node. All other locks are <b>strong</b>. The nodes of the table's homes vote on
+ * them, and so do the <b>guests</b>: other nodes that may hold weak locks on the table.
+ *
+ * <p>This class registers this node with the homes before a first lock ({@code visit}), and names
+ * the nodes that vote on a strong lock ({@code address}). Table locks are only leases in memory, so
+ * after a fault a write can get past one. While a lock excludes writers, this class therefore
+ * watches whether the table is written nevertheless ({@code watch}). The owner asks {@code
+ * isAnyWritten} before it commits.
  */
 final class LockedTables {
   private final StoreContext context;
@@ -80,7 +87,10 @@ final class LockedTables {
     }
   }
 
-  /** Whether a write has passed one of the locks, or may have come from a skipped node. */
+  /**
+   * Whether a write has got past one of the watched locks, or may have come from a skipped node:
+   * one that was silent when the lock was granted, and so may not know of it.
+   */
   boolean isAnyWritten(Waiter waiter) {
     return !watches.isEmpty()
         && valueOf(

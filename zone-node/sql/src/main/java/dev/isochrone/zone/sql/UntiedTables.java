@@ -16,13 +16,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Warns in {@code isochrone status} of the tables with {@code home_of} whose rows are not
- * guaranteed to be in their parents' homes. They lack the one valid foreign key that {@link
- * Reference#ofHomes} requires, so statements must search them in all homes. Thread-safe; never
- * blocks.
+ * Warns in {@code isochrone status} of <b>untied</b> tables. A table with a {@code home_of} column
+ * puts each row into the home of its parent row, so a statement can look for children in that home
+ * alone. But only one valid foreign key on that column guarantees this ({@link Reference#ofHomes}).
+ * An untied table lacks such a key, or has two to different parents, so statements must search it
+ * in all homes. Thread-safe; never blocks.
  */
 public final class UntiedTables {
   private final NodeStores stores;
+  /** The untied tables, which are searched again only when the stored tables change. */
   private final LastResult<StoredTables, List<Table>> untied;
 
   /** When this node first reported each table, by its OID. */
@@ -33,6 +35,10 @@ public final class UntiedTables {
     this.untied = new LastResult<>(tables -> find(engine.schemaOf(tables)));
   }
 
+  /**
+   * Finds the untied tables among those that inherit their homes. It leaves out copies: tables that
+   * a restore has stored under another name.
+   */
   private static List<Table> find(Schema schema) {
     return schema.stored().all().stream()
         .filter(spec -> ObjectDefinition.rowHomesOf(spec).filter(Locality::isInherited).isPresent())

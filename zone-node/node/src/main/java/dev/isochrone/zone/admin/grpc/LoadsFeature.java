@@ -33,9 +33,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Loads}: passes the calls of a load on to the controllers. It also answers the
- * controllers during a fence, when they ask which slots of this node's replicas have all writes up
- * to the freeze.
+ * The gRPC service {@code isochrone.v1.Loads}: passes the calls of a load on to the controllers.
+ *
+ * <p>It also answers the controllers during a fence. They must wait until every region has frozen
+ * at the new home version, and has all earlier writes of the others. So they ask which slots of
+ * this node's replicas have all writes up to the freeze ({@code findFrozen}).
  */
 public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> replicas)
     implements NodeFeature {

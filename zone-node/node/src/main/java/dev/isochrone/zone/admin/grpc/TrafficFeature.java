@@ -45,14 +45,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Shows the requests that this node has sampled: hot keys to operators, load to the controllers.
+ * Shows the requests that this node has sampled. Operators get the hot keys. The controllers get
+ * the load of each partition and the node's usage, for balancing; and the regions from which rows
+ * are written, for tables whose homes follow their users.
  */
 public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter usage)
     implements NodeFeature {
   private static final int WAITING_MAX = 8;
 
   /**
-   * A region whose changes arrive later than this counts as lagging. It is well above the longest
+   * A region whose changes arrive later than this counts as lagging. The controllers are told,
+   * because a move of homes would then pause writes for long. The limit is well above the longest
    * interval at which an idle region closes timestamps.
    */
   private static final Duration LAG_MAX = Duration.ofSeconds(3);

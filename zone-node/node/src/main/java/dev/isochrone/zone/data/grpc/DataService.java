@@ -51,7 +51,18 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** {@code isochrone.v1.Data}: reads and writes rows for clients. */
+/**
+ * The gRPC service {@code isochrone.v1.Data}: reads and writes rows for clients. A unary call
+ * translates its message, passes it to this node's gateway, and is counted in the statistics and in
+ * the log of slow requests. {@code converse} carries many such requests on one long-lived stream.
+ *
+ * <p>{@code merge} writes only the document's fields and keeps the row's others. {@code patch} adds
+ * to, removes from or sets fields without reading the row. {@code write} changes several rows of
+ * one partition key atomically.
+ *
+ * <p>A refusal that sends the caller elsewhere passes through {@code redirects().complete}, which
+ * adds the endpoint to ask.
+ */
 public final class DataService extends DataGrpc.DataImplBase {
   private final Gateway gateway;
 
@@ -291,6 +302,12 @@ public final class DataService extends DataGrpc.DataImplBase {
             .merge(AccessInterceptor.CALLER.get(), request, isByColumn, deadline);
   }
 
+  /**
+   * Whether the request's documents have the columns of the table's SQL definition, instead of the
+   * fields as they are stored.
+   *
+   * @param isPacked whether the documents travel as one encoded byte string, not as typed fields
+   */
   private boolean isByColumn(RequestHeader header, boolean isPacked) {
     return streams.context().views().isByColumn(header.getSqlColumns(), isPacked);
   }

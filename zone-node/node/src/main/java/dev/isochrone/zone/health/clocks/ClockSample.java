@@ -30,6 +30,7 @@ record ClockSample(LocalTime sent, RemoteClocks.Reading reading, long receivedNa
    */
   record LocalTime(long nanos, long millis) {}
 
+  /** The time on the network: the whole exchange, less the time that the other node took. */
   Duration roundTrip() {
     return Duration.ofNanos(Math.max(0, receivedNanos - sent.nanos() - reading.heldNanos()));
   }
@@ -48,7 +49,12 @@ record ClockSample(LocalTime sent, RemoteClocks.Reading reading, long receivedNa
     return roundTrip().dividedBy(2).plus(RESOLUTION).plus(age.dividedBy(DRIFT_DIVISOR));
   }
 
-  /** Whether this node's wall clock was set between this sample and now. */
+  /**
+   * Whether this node's wall clock was set between this sample and now.
+   *
+   * @param stepMax by how much the elapsed wall-clock time may differ from the monotonic one
+   * without counting as a step of the clock
+   */
   boolean isBeforeStep(LocalTime now, Duration stepMax) {
     Duration elapsed = Duration.ofNanos(now.nanos() - sent.nanos());
     Duration elapsedOnWall = Duration.ofMillis(now.millis() - sent.millis());

@@ -31,6 +31,7 @@ public sealed interface ReplicaHealth {
    * This leader makes no progress, for a reason that a restart can't remove. It should resign.
    *
    * @param awaited what it waits for, in words
+   * @param since for how long it has made no progress
    */
   record Waiting(String awaited, Duration since) implements ReplicaHealth {}
 

@@ -15,13 +15,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** {@code isochrone.internal.v1.Idleness}: receives the idle notices of other nodes. */
+/**
+ * The gRPC service {@code isochrone.internal.v1.Idleness}: receives the idle notices of other
+ * nodes. In a <b>notice</b>, a leader states that partitions have had no writes up to some time, so
+ * that their copies can report a small staleness. A notice comes either directly, or as a relayed
+ * message: large clusters merge their notices and pass them on along a tree of nodes.
+ */
 public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase implements AutoCloseable {
   private final ClusterId cluster;
   private final Consumer<IdleNotice> notices;
   private final Consumer<NoticeRelay.Message> relay;
 
-  /** The thread that removes a stream ends it. */
+  /** The open streams. Only the thread that removes a stream from this set ends it. */
   private final Set<Incoming> open = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosed;
@@ -55,6 +60,7 @@ public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase impleme
   /** The messages of one stream; all arrive on the connection's event loop. */
   private final class Incoming implements StreamObserver<IdleNotices> {
     private final StreamObserver<NotifyAnswer> sender;
+    /** Whether a message has named this cluster. Later messages of the stream need not. */
     private boolean isOfCluster;
 
     Incoming(StreamObserver<NotifyAnswer> sender) {

@@ -22,8 +22,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code isochrone.internal.v1.Terms}: reports this node's current term to other members of a Raft
- * group.
+ * The gRPC service {@code isochrone.internal.v1.Terms}: reports this node's current term to other
+ * members of a Raft group. A leader asks after a read has arrived. If a majority still reports the
+ * leader's own term, no later leader existed at that moment.
+ *
+ * <p>{@code currentTerm} is one long-lived stream for each asking node and partition. Its first
+ * query names the replica, and the first answer says which node and group this is. {@code members}
+ * returns the members of a group, which only its leader knows.
  */
 public final class TermsService extends TermsGrpc.TermsImplBase implements AutoCloseable {
   private static final Refusal CLOSED =

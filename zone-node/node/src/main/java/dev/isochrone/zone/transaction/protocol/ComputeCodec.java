@@ -14,7 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Encodes the calls and replies of fragments. */
+/**
+ * Encodes the calls and replies of fragments. A <b>fragment</b> is a part of a query's plan that
+ * runs at the partitions. A call names the <b>pieces</b> to read, which are ranges of keys in one
+ * partition each. The reply has the outputs, and the pieces that are still unread.
+ *
+ * <p>A call may leave out the fragment's bytes, because nodes keep them under its id for the next
+ * pages. A call ends with the homes whose copies it reads only if there are any.
+ */
 final class ComputeCodec {
   private static final List<Call.Compute.Scope> SCOPES =
       List.of(Call.Compute.Scope.PAGE, Call.Compute.Scope.ROUND, Call.Compute.Scope.ROUNDS);

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * <p>A commit over regions is decided by two participants in different regions, its primary and its
  * deputy. If one of them is silent or lost, a partition <b>appeals</b>: it proposes an outcome, and
  * the directory records the first proposal as the <b>ruling</b>. Before each proposal, the primary
- * or deputy logs a <b>promise</b>, which keeps a deputy from committing afterwards.
+ * or deputy logs a <b>promise</b>, which keeps a deputy from committing afterwards. When the
+ * transaction has ended, {@code drop} lets the directory forget the ruling.
  */
 public final class Appeals {
   private static final int ATTEMPTS_MAX = 3;
@@ -25,8 +26,10 @@ public final class Appeals {
   /**
    * A reason to ask the directory.
    *
-   * @param homeVersion see {@link Ruling.Proposal}
-   * @param promise logs the promise; returns the verdict if that is known without a ruling
+   * @param wanted the outcome to propose: a commit with its time, or an abort
+   * @param homeVersion the directory records nothing if it was restored since this version, because
+   * it may then have forgotten an earlier ruling
+   * @param promise logs the promise; returns the outcome if that is known without a ruling
    */
   record Appeal(
       TransactionId id, Ruling wanted, int homeVersion, Supplier<Step<Optional<Reply>>> promise) {}
@@ -69,6 +72,8 @@ public final class Appeals {
 
   private Step<Reply> onAnswer(Appeal appeal, Ruling.Answer answer, int attemptsLeft) {
     drops = answer.drops();
+    // Without a ruling, the directory has ignored the proposal, for example because its number of
+    // drops was outdated.
     if (answer.ruling().isEmpty()) {
       return attemptsLeft == 0 ? Step.refused(Refusals.OTHER_DIRECTORY) : run(appeal, attemptsLeft);
     }

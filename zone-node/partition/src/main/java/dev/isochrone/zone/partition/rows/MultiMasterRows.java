@@ -34,6 +34,12 @@ import java.util.Optional;
  * Merges local writes and remote changes into rows of multi-master tables, and records which
  * versions were lost.
  *
+ * <p>Each version has a <b>context</b>: for each origin, the time up to which its writer had seen
+ * the row's versions. The table's policy decides about concurrent versions. With {@code lww}, the
+ * newest one wins. With {@code vector}, they stay as siblings. With {@code merge}, a write is an
+ * edit of fields. If concurrent writes set the same plain field, the row shows the newest value,
+ * and keeps the others <b>hidden</b>; those count as lost.
+ *
  * <p>A version is lost if, in the partition that created it, another version replaces it whose
  * writer had not seen it. Other regions can't judge that, because an overwrite by the same region
  * may still be on its way to them. The conflict record is created in the same log entry. If it
@@ -43,13 +49,15 @@ import java.util.Optional;
  *
  * <p>A region can be lost before it has sent its records. So the other regions keep an
  * <b>undecided</b> record for each of its versions that may be lost. That record is local, and
- * becomes a real one only if the region is declared lost. Once a region departs, the others record
- * and withdraw the losses of its versions for it.
+ * becomes a real one only if the region is declared lost. Once a region departs (it leaves the
+ * cluster, or is lost), the others record and withdraw the losses of its versions for it.
  *
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row
  * @param departures regions that can't decide any more which of their versions were lost
- * @param forgotten deletions that this partition removed from tables with siblings
+ * @param forgotten one context for all deletions that this partition removed from tables with
+ * siblings. A write that finds no row gets it, and so replaces a deletion that another region still
+ * has
  */
 public record MultiMasterRows(
     Origin self, SiblingLimits limits, Departures departures, ForgottenDeletions forgotten) {
@@ -353,7 +361,9 @@ public record MultiMasterRows(
 
   /**
    * Keeps the record of another region's version that may be lost. It goes into the conflict log if
-   * that region may never decide about it. Otherwise it stays undecided until that region has.
+   * that region may never decide about it. Otherwise it stays undecided until that region has. No
+   * undecided record is kept if the partition is not prepared for the loss of a region ({@code
+   * keepsUndecided}), or takes nothing more from that region ({@code isSealed}).
    *
    * @param isDisplacedRow whether the version was the row here, and the winner's writer had not
    * seen it. In contrast, a version that loses as it arrives may have been replaced knowingly
@@ -385,6 +395,11 @@ public record MultiMasterRows(
         });
   }
 
+  /**
+   * Takes back a record whose version was not lost after all. An undecided record is local, and is
+   * simply removed. A real one is withdrawn, and the peers are told, only if the version is of this
+   * region or of a departed one. Otherwise the version's own region does that.
+   */
   private void withdraw(RowChangeSet changes, ConflictRecord conflict) {
     boolean isRecorded = conflict.state() == ConflictRecord.State.RECORDED;
     if (!conflict.isDecided()) {

@@ -15,8 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Runs the pages of fragments, which give way to writes. If a thread had to wait for a processor
- * during a task, and the node is writing, the thread rests afterwards in proportion. Java's
+ * The threads that run fragments, the parts of queries that execute at the partitions, one page for
+ * each task. Fragments give way to writes. If a thread had to wait for a processor during a task,
+ * and the node is writing, the thread rests afterwards in proportion. It does so because Java's
  * priorities have no effect on Linux.
  */
 public final class FragmentThreads implements Executor, AutoCloseable {
@@ -27,13 +28,17 @@ public final class FragmentThreads implements Executor, AutoCloseable {
 
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
   private static final ThreadMXBean CLOCKS = ManagementFactory.getThreadMXBean();
+  /** A thread rests for this multiple of the time that it has waited. */
   private static final int REST_PER_WAIT = 8;
   private static final Duration REST_MAX = Duration.ofMillis(100);
 
   /** Even an idle machine causes shorter waits. */
   private static final Duration WAIT_MIN = Duration.ofMillis(1);
 
-  /** Calls end after seconds, so a thread whose queue is this long does not rest. */
+  /**
+   * A task that ends later than this after it was queued is followed by no rest. The queue is then
+   * long, and calls time out after seconds.
+   */
   private static final Duration QUEUE_MAX = Duration.ofMillis(1_500);
 
   /** A node counts as writing for this long after a change of a row. */

@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Both ends of the call that asks a node whether its disk has room for more rows. A silent node
- * counts as having room. Thread-safe.
+ * Both ends of the call that asks a node whether its disk has room for the rows of a large
+ * transaction. {@code check} asks all nodes of a region, each for its share of the bytes, assuming
+ * three replicas that are spread evenly. A node has room if it would stay below the usage at which
+ * a full disk accepts writes again. A silent node counts as having room. Thread-safe.
  */
 record GrpcDiskRoom(NodeParts node) implements DiskRoom {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);

@@ -21,7 +21,11 @@ import java.util.Set;
 
 /**
  * Computes the <b>positions</b> of a stored multi-master row in an index, which are the encoded
- * values of the indexed columns. A row with siblings can have several positions. Thread-safe.
+ * values of the indexed columns. Such an index has no hidden table: each replica derives the
+ * entries from its own rows. A row with siblings can have several positions. A chunk, which is a
+ * piece of another row's large value, has none. Thread-safe.
+ *
+ * @param sealer decrypts the documents of subjects
  */
 record RowPositions(CopyIndex index, RowSealer sealer) {
   /** One position for each document that a scan shows: the merged one, or each sibling. */
@@ -37,6 +41,7 @@ record RowPositions(CopyIndex index, RowSealer sealer) {
 
   private List<Bytes> documents(StoredKey key, SiblingSet set)
       throws FormatException, RefusedException {
+    // With the policy merge, the versions hold values of single fields, which form one document.
     if (Elements.isIn(set)) {
       return List.of(DocumentCodec.encode(Elements.of(set).toDocument()));
     }

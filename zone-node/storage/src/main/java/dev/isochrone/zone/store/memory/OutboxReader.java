@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collects one slice of the outbox from the engine and the memtables of a view. Each instance is
- * used once.
+ * Collects one slice of the outbox: its records with consecutive sequences after {@code from}. The
+ * older records are in the engine, on disk, and those after the view's {@code outboxBase} are in
+ * its memtables. The slice ends with a whole log entry if one fits, and has that entry's closed and
+ * resolved timestamps. Each instance is used once.
  */
 final class OutboxReader {
   private final long from;

@@ -11,7 +11,14 @@ import dev.isochrone.model.table.TableLocality;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Encodes routing rules in logs and stores. */
+/**
+ * Encodes an {@code ActiveRule} in logs and stores. A rule is what a partition knows of a table:
+ * how its rows are routed, and how concurrent writes are merged.
+ *
+ * <p>The policy is followed by its parameters, which are always empty. A <b>cleared</b> rule
+ * belongs to a dropped table whose rows are gone. Such tables with consecutive ids share one rule,
+ * which has the last id, and ends with their number.
+ */
 public final class RuleCodec {
   private static final int NO_POLICY = 0;
 

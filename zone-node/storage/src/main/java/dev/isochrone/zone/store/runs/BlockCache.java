@@ -19,8 +19,9 @@ final class BlockCache {
   private static final int OVERHEAD_BYTES = 220;
 
   /**
-   * Only one in this many hits is reported to Caffeine. It relinks an old object for each reported
-   * hit, which costs the garbage collector more than the lookup.
+   * Only one in this many hits is reported to Caffeine as a <b>use</b>, which protects the block
+   * from eviction. Caffeine relinks an old object for each reported hit, which costs the garbage
+   * collector more than the lookup.
    */
   private static final int HITS_PER_USE = 8;
 
@@ -99,6 +100,9 @@ final class BlockCache {
     fitBlocks();
   }
 
+  /**
+   * Gives the data blocks what the sections leave. The sections' limit is that of the whole cache.
+   */
   private void fitBlocks() {
     limitOf(blocks).setMaximum(Math.max(0, limitOf(sections).getMaximum() - bytesOf(sections)));
   }

@@ -17,12 +17,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the runs of flushes and merges. Each method returns the {@link RunList} that names them,
- * which the caller commits.
+ * Writes the runs of flushes and merges. A flush brings a memtable to disk, and a merge is a
+ * compaction of runs. Each method returns the {@link RunList} that names them, which the caller
+ * commits.
  *
  * <p>The keys are divided into ranges, and each range has a <b>stack</b> of runs. A flush puts a
  * run on top of each stack whose range it changes. A merge replaces the newest runs of a stack by
  * one, or rewrites whole stacks and cuts the result into new ones.
+ *
+ * <p>A large stack has only one table, so that a drop can delete its files. {@code sharedBytesMax}
+ * is the size from which that holds.
  *
  * @param step called after each small piece of work
  */
@@ -118,7 +122,8 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
    */
   private List<RunStack> extend(RunList list, RunStack stack, Input input, Bytes end)
       throws IOException {
-    // During a conversion all entries join the stack, because new stacks could outrun the scrub
+    // The list is incomplete while the rows of an earlier release are converted into runs. Then all
+    // entries join the stack, because new stacks could outrun the scrub (the check of all rows)
     // that ends the conversion.
     Bytes last =
         (list.isComplete() && stack.bytes() >= policy.sharedBytesMax(list)) ? stack.lastKey() : end;
@@ -157,9 +162,9 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   }
 
   /**
-   * Writes the visible entries below a key as new stacks of one run each. A run ends when it has
-   * the size of a file, or earlier at the end of its first table if it is too large to share a
-   * stack.
+   * Writes the visible entries below a key as new stacks of one run each. It drops the others:
+   * deletions, and the entries of dropped tables. A run ends when it has the size of a file, or
+   * earlier at the end of its first table if it is too large to share a stack.
    */
   private List<RunStack> cut(RunList list, Input input, Bytes end) throws IOException {
     long fileBytes = policy.fileBytes(list);

@@ -66,14 +66,21 @@ public final class StateArrival {
   /** The pieces on disk by id, about in the order of their state. */
   private final Map<Bytes, Piece> held = new LinkedHashMap<>();
 
+  /** Whether {@code held} has the files that an earlier process has left. */
   private boolean areFilesRead;
   private long nextNumber;
 
+  /** False only if there is certainly nothing to delete. */
   private volatile boolean mayHaveFiles;
   private volatile boolean isReceiving;
+  /**
+   * The size of the pieces that the last attempt has got or reused, for the status. The attempt
+   * began at {@code beginNanos}, and had its last piece at {@code lastNanos}.
+   */
   private volatile long bytes;
   private volatile long beginNanos;
   private volatile long lastNanos;
+  /** The last time at which the pieces may still have been needed. */
   private volatile long neededNanos;
 
   private record Piece(Bytes id, Path file, int bytes) {}
@@ -143,8 +150,8 @@ public final class StateArrival {
   }
 
   /**
-   * Deletes the pieces of a fetch that is no longer needed, because another leader had the entries.
-   * Call it regularly.
+   * Deletes the pieces of a fetch that is no longer needed, because another leader still had the
+   * log entries that the replica lacked. Call it regularly.
    *
    * @param isFollowing whether the replica leads, or follows a leader and fetches nothing
    */
@@ -290,6 +297,8 @@ public final class StateArrival {
 
     @Override
     public void onPiece(Bytes claimed, Bytes content) throws IOException {
+      // The content is empty for a piece that this replica holds already. The claimed id is empty
+      // if the sender is of a release that gives none.
       Bytes id = content.isEmpty() ? claimed : StatePieces.idOf(content);
       Piece piece = held.get(id);
       if ((!claimed.isEmpty() && !claimed.equals(id)) || (content.isEmpty() && piece == null)) {
@@ -313,6 +322,7 @@ public final class StateArrival {
       var _ = saved();
     }
 
+    /** Joins the pieces into one verified file at the first call, and deletes them. */
     private StateSource saved() throws IOException {
       if (saved == null) {
         try (InputStream in =
