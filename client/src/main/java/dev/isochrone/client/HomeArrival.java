@@ -47,6 +47,11 @@ record HomeArrival(HomeMove move, Map<NodeId, Directory> directories, List<NodeS
         .findFirst();
   }
 
+  /**
+   * What one partition of the new home waits for.
+   *
+   * @param former the former homes of the rows, each with the home version at which it lost them
+   */
   private Optional<String> findObstacle(int partition, Map<Region, Integer> former) {
     Optional<ReplicaStatus> leader =
         nodes.stream()

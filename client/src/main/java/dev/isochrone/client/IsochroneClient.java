@@ -781,7 +781,10 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
-  /** Whether changes of the directory wait for a region's nodes. */
+  /**
+   * Whether changes of the directory wait for a region's nodes. They don't while the region is
+   * failed over, until shortly before that failover ends.
+   */
   boolean counts(Region region) {
     return directory().overrides().versions().counts(region);
   }

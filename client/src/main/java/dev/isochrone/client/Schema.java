@@ -58,6 +58,7 @@ import java.util.function.Predicate;
  */
 public final class Schema {
 
+  /** How long to wait for the calls that write many rows of a table, such as {@code undropRows}. */
   private static final Duration BACKFILL_WAIT = Duration.ofHours(1);
 
   private final IsochroneClient client;
@@ -93,6 +94,11 @@ public final class Schema {
     return createTable(table, attributes, /* subjectsOf= */ 0, Ancestry.NONE);
   }
 
+  /**
+   * Also sets what a restore needs for a copy of a table.
+   *
+   * @param subjectsOf the first id of the table whose subjects also cover this one; 0 for none
+   */
   TableSpec createTable(
       TableSpec table, TableAttributes.Change attributes, int subjectsOf, Ancestry ancestry)
       throws RefusedException {
@@ -323,7 +329,7 @@ public final class Schema {
 
   /**
    * Allows the undrop of one of the {@link #droppedTables}, although that brings back rows which
-   * were erased in its successor. The caller must be an administrator.
+   * were erased in the table that has replaced it. The caller must be an administrator.
    */
   public void waiveErasures(TableSpec dropped) throws RefusedException {
     client.askAnyNode(

@@ -26,7 +26,10 @@ import java.util.function.Predicate;
 
 /**
  * Creates and erases subjects: sets of rows with their own encryption key, whose destruction erases
- * them. Each call but an erasure blocks for at most about the client's timeout. Thread-safe.
+ * them. A subject's <b>data key</b> encrypts its rows. That key is stored encrypted by a
+ * <b>wrapping key</b>, which is outside the cluster, in a file or a key service.
+ *
+ * <p>Each call but an erasure blocks for at most about the client's timeout. Thread-safe.
  */
 public final class SubjectAdmin {
   private static final long POLL_MILLIS = 200;

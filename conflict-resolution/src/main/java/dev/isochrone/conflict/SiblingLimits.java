@@ -5,11 +5,14 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.SiblingSet;
 
 /**
- * Limits how many siblings, and how many bytes of them, one region may add to a row under VECTOR.
+ * Limits how many siblings, and how many bytes of them, one region may add to a multi-master row
+ * under the conflict policy VECTOR. That policy keeps all concurrent versions of a row, and stores
+ * them in one record.
  *
  * <p>The limits of all regions together fit into one record, so an arriving version need not be
- * refused while the regions stay the same. This holds because the versions of one region in a row
- * were all in that region's own row at the same time.
+ * refused while the regions stay the same. A region checks only its own writes against its own copy
+ * of the row. That suffices, because the versions of one region in any copy were all in that
+ * region's own copy at the same time.
  *
  * @param versionsMax maximum number of siblings per region, at least 1
  * @param bytesMax maximum size of the region's records in bytes, at least 1

@@ -21,7 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts catalogs to and from protobuf. */
+/**
+ * Converts catalogs to and from protobuf. A <b>catalog</b> is what a backup saves besides the rows:
+ * the directory, users and grants, subjects, and the recent changes of table definitions, its
+ * <b>history</b>. Grants on prefixes of namespaces travel in a field of their own, because release
+ * 0.3.0 can't parse them.
+ */
 public final class CatalogWire {
   private CatalogWire() {}
 
@@ -53,7 +58,10 @@ public final class CatalogWire {
                 .decode(answer.getTableHistory(), CatalogWire::decodeHistory)));
   }
 
-  /** The bytes that a backup stores of a catalog. Its manifest has the history. */
+  /**
+   * The bytes that a backup stores of a catalog. They omit the history, which the backup's manifest
+   * has.
+   */
   public static Bytes encode(Catalog catalog) {
     return Bytes.wrap(toProto(catalog).toBuilder().clearTableHistory().build().toByteArray());
   }

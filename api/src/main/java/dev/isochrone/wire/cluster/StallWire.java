@@ -4,7 +4,10 @@ import dev.isochrone.api.v1.StalledWork;
 import java.time.Duration;
 import java.util.List;
 
-/** Converts stalls to and from protobuf. */
+/**
+ * Converts stalls to and from protobuf. A stall is a server's report about work that does not
+ * advance.
+ */
 public final class StallWire {
   private StallWire() {}
 

@@ -13,7 +13,11 @@ import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import java.util.List;
 
-/** Converts comparisons between regions to and from protobuf. */
+/**
+ * Converts the messages that compare a partition's rows with their copies in another region, and
+ * the request to send a row again, to and from protobuf. An answer is <b>starved</b> if the copies
+ * can't be compared, because their region has not received the latest changes.
+ */
 public final class ComparisonWire {
   private ComparisonWire() {}
 

@@ -132,7 +132,10 @@ public final class Revocations {
     return file.isPresent();
   }
 
-  /** When a newer file is due; the epoch while the file is unusable. */
+  /**
+   * When the first of the file's lists is due to be replaced. It is {@code Instant.EPOCH} while the
+   * file is unusable, and {@code Instant.MAX} without a file or such a date.
+   */
   public Instant expires() {
     return file.map(lists -> lists.isUsable() ? lists.current().expires() : Instant.EPOCH)
         .orElse(Instant.MAX);

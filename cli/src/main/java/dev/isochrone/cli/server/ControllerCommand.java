@@ -57,6 +57,7 @@ public final class ControllerCommand extends Subcommand {
           new ProcessDiagnostics(Optional.of(log), Files.readString(config));
       CompletableFuture<Boolean> stop = new CompletableFuture<>();
       lifetime.onEnd(() -> stop.complete(true));
+      // A start must write files. On a full disk, deleting the reserve file makes room for them.
       DiskReserve reserve = DiskReserve.in(regionControllerConfig.dataDir());
       reserve.releaseIfFull();
       RegionController controller =

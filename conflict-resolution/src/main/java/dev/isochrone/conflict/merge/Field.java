@@ -13,11 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The name of a field, and how it merges. Rows and edits carry both, so apply needs no schema.
+ * The name of a field in a multi-master row with the policy {@code merge}, and how concurrent
+ * writes of that field combine. Rows and writes carry both, so apply needs no schema. Such a row is
+ * a set of <b>elements</b>, each a value with its field and the stamp of its write.
  *
- * @param type counter, set, maximum or minimum; empty if the last write wins
+ * @param type counter, set, maximum or minimum; empty for a <b>plain</b> field, whose last write
+ * wins
  * @param isFallback whether this is the fallback of the plain field with this name: a copy of its
- * value that counts only while that field has no element; see {@link Edit}
+ * value that counts only while that field has no element. In a table of SQL, each write repeats the
+ * plain fields as fallbacks. Otherwise an update that is concurrent with a deletion would leave a
+ * row with only the updated columns; see {@link Edit}
  */
 record Field(String name, Optional<MergeType> type, boolean isFallback) {
   private static final int FALLBACK = 0x80;

@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restricts the votes of a member whose log was cut, that is, shortened because its end was torn or
- * damaged. Such a member may have lost entries that it acknowledged. So it votes, for others or for
- * itself, only as its {@link CutNote} admits.
+ * damaged. Such a member may have lost entries that it acknowledged, and could then elect a leader
+ * that lacks them. A file beside the log, the {@link CutNote}, records the cut. The member votes,
+ * for others or for itself, only as that note admits. The note always admits a candidate whose log
+ * ends in a later term than the cut. If the end was only torn, or an operator has accepted the
+ * damage, it also admits the candidate with the best log of all members.
  *
  * <p>The guard works in both directions. It refuses incoming requests for votes, and it discards
  * the answers to this member's own requests while the member may not lead. The member still asks

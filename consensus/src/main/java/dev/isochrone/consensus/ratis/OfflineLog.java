@@ -20,6 +20,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * Reads the Raft log of a member that is not running. Only {@link #acceptDamage} changes a file.
  *
  * <p>The last entries may never have been committed; the files do not tell which ones were.
+ *
+ * <p>A log is <b>cut</b> when it is shortened because its end is unreadable. That end is either
+ * <b>torn</b>, so that it looks like an interrupted write, or <b>damaged</b>, so that completely
+ * written entries are gone. A {@link CutNote} beside the log records the cut. The member may then
+ * lack entries that it has acknowledged, so the note limits the candidates for which it may vote.
  */
 public final class OfflineLog {
   private final GroupId group;

@@ -56,6 +56,10 @@ import org.slf4j.LoggerFactory;
  * of members that have lost entries. A timer does the upkeep that Ratis lacks, such as replacing
  * dead connections.
  *
+ * <p>A member's <b>state</b> is the durable content of its state machine, which the log's entries
+ * continue. A group's <b>founders</b> are the members with which it starts, before its log names
+ * any.
+ *
  * <p>Thread-safe; {@link #join} and {@link #close} block.
  */
 public final class RatisNode implements AutoCloseable {
@@ -75,6 +79,10 @@ public final class RatisNode implements AutoCloseable {
   private final Path groupsDirectory;
   private final Map<RaftGroupId, StateMachine> machines = new ConcurrentHashMap<>();
   private final RaftServer server;
+  /**
+   * Passes the requests of other members to a group one at a time, and rejects those of leaders
+   * while the group is starting.
+   */
   private final GroupGate gate;
   private final CutLogGuard cutLogs = new CutLogGuard();
   private final VoteGuard votes = new VoteGuard();
@@ -85,6 +93,9 @@ public final class RatisNode implements AutoCloseable {
   private final ClientId administrator = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final Map<GroupId, RatisGroup<?>> groups = new ConcurrentHashMap<>();
+  /**
+   * Hides old segments of the logs from Ratis, which would otherwise read them all at each start.
+   */
   private final LogShelves shelves = new LogShelves();
   private final SegmentSizes segmentSizes;
 

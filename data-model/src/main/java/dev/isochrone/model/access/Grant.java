@@ -8,6 +8,7 @@ package dev.isochrone.model.access;
 public record Grant(String role, Conditions conditions, Principal holder)
     implements Comparable<Grant> {
   public Grant {
+    // Throws unless the role's name is valid.
     Principal unused = Principal.local(role);
     if ((GrantText.format(role, conditions) + " to " + holder).length()
         > GrantText.CHARACTERS_MAX) {

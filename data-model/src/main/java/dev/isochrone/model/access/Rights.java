@@ -35,7 +35,8 @@ public final class Rights {
         hasAny = true;
       }
     }
-    // Without a grant for the table, a privilege of SQL can still permit reads, writes and DDL.
+    // Without a grant for the table, a privilege of SQL can still permit reads, writes and DDL. The
+    // target is then VOUCHED.
     if (!hasAny) {
       return target.status() == Target.Status.VOUCHED
           && (action == Action.SCHEMA || BuiltInRole.WRITER.includes(action));

@@ -18,7 +18,11 @@ public final class ConflictCodec {
 
   private static final int FORMAT = 1;
 
-  /** Takes the place of the policy in the record of a late version. */
+  /**
+   * Takes the place of the policy's number in the record of a late write: a write of a failed
+   * region that has reached its heir only after the failover. The time of that arrival then follows
+   * instead of the policy's version.
+   */
   private static final int LATE = 128;
 
   private ConflictCodec() {}
@@ -57,7 +61,10 @@ public final class ConflictCodec {
     }
   }
 
-  /** Whether an encoded record is undecided; it is not verified. */
+  /**
+   * Whether an encoded record has the state {@code UNDECIDED}. It reads only that byte, and
+   * verifies no checksum.
+   */
   public static boolean isUndecided(Bytes bytes) {
     return bytes.length() > 1 && bytes.shared()[1] == ConflictRecord.State.UNDECIDED.number();
   }

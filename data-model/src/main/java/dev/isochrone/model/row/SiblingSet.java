@@ -14,8 +14,12 @@ import java.util.TreeMap;
  * Usually there is one. Several versions are siblings, until a client that has read them writes the
  * row.
  *
+ * <p>Each version has a <b>context</b>, which says what its writer had seen of the row: for each
+ * origin, all versions up to a time. The context <b>covers</b> these versions, and the write
+ * replaces them.
+ *
  * @param versions 1 to 255 versions by stamp. No version's context covers another version, and each
- *     version is newer than its context.
+ * version is newer than its context.
  */
 public record SiblingSet(SortedMap<Stamp, RowVersion> versions) {
   public static final int SIBLINGS_MAX = 255;

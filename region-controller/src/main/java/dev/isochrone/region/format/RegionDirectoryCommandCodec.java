@@ -22,7 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Encodes commands of a region directory. */
+/**
+ * Encodes the commands of a region directory's Raft log. That directory has one region's nodes and
+ * the layout of its partitions. A command is the format number, the number of its kind, and its
+ * fields. The static methods also encode parts of the directory's state.
+ */
 public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryCommand> {
   private static final int FORMAT = 1;
 
@@ -43,8 +47,11 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int FORK = 15;
 
   /**
-   * This and the next two constants are flags that are stored in the high bits of a moving log's
-   * number.
+   * This and the next two constants are flags of a {@link Move}, a change of the nodes that store a
+   * Raft log. They are stored in the high bits of that log's number. {@code FOR_MERGE}: the log's
+   * partition merges into another when the move ends. {@code WITH_COPY}: the move is a split or
+   * merge, and the partitions that give and take the slots follow. {@code WITH_FORK}: the taker
+   * begins in the giver's log, with the giver's files instead of a copy of the rows.
    */
   private static final int FOR_MERGE = 1 << 30;
 

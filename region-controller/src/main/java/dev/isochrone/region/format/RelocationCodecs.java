@@ -14,7 +14,12 @@ import java.time.Instant;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Encodes relocations. */
+/**
+ * Encodes the commands that begin, advance and cancel a relocation, and the controllers' record of
+ * it. An <b>order</b> is the change that was asked for: of a table's placement, of the home of some
+ * rows (a <b>scope</b>), or of a residency domain. A record's {@code shared} part is what nodes get
+ * in their directory.
+ */
 final class RelocationCodecs {
   static final int BEGIN = 70;
   static final int ADVANCE = 71;

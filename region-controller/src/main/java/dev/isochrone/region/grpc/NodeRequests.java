@@ -94,7 +94,10 @@ record NodeRequests(
     Relays.serve(services, NodesGrpc.getMergeMethod(), this::merge, SplitWire::toProto);
   }
 
-  /** A report without a node only asks for the answer. */
+  /**
+   * Takes a node's report about its logs. A request that names no node reports nothing: its sender
+   * only wants the answer, with this controller's format level, votes and so on.
+   */
   private CompletableFuture<Outcome<ReportLogsRequest>> report(ReportLogsRequest request)
       throws RefusedException {
     return request.getNode().isEmpty()

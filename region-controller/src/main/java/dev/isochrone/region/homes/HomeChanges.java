@@ -51,6 +51,11 @@ import java.util.function.Supplier;
  * failback returns the scopes with that note. For example, after eu-west has failed over to
  * us-east, and us-east to ap-south, the list is [eu-west, us-east]. A failback of us-east leaves
  * [eu-west].
+ *
+ * <p>A failover has these later steps. Its cut is <b>open</b> until {@code AdvanceCut} has recorded
+ * first the cut's time and then its end; in between, the heirs revert the later writes. When the
+ * region is back, {@code CountRegion} makes it <b>count</b> again, which means that write concerns
+ * and DDL wait for it. {@code EndFailover} then removes its mark.
  */
 final class HomeChanges {
   private final GlobalDirectoryState state;
@@ -155,8 +160,8 @@ final class HomeChanges {
 
   /**
    * Gives each scope of the region to its table's heir, and marks the region as failed over. The
-   * rows of a table without an heir stay. If the region's cut is open, an order to keep all only
-   * changes that cut.
+   * rows of a table without an heir stay. With {@code keepsAll}, the heirs revert none of the
+   * region's writes; if the region's cut is open already, such a command only changes that cut.
    */
   private CommandResult<GlobalDirectoryState> failOver(FailOver command) {
     Region region = command.region();
@@ -221,9 +226,9 @@ final class HomeChanges {
   }
 
   /**
-   * The choices of standbys, in which all other regions avoid this one. A failed region has missed
-   * the intents that commits leave with standbys, so the end of its failover must not make it a
-   * standby.
+   * The choices of standbys, in which all other regions avoid this one. A commit over several
+   * regions leaves a copy of each region's writes, an intent, with that region's standby. A failed
+   * region has missed these intents, so the end of its failover must not make it a standby.
    */
   private SortedMap<Region, StandbyChoice> avoiding(Region failed) {
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>(next.standbys());
@@ -247,8 +252,9 @@ final class HomeChanges {
   }
 
   /**
-   * Records that a region has lost writes, for example by starting from older disks. The record is
-   * a cut that reverts nothing, and has already ended.
+   * Records that a region has lost writes, for example by starting from older disks. All sequences
+   * then jump, because the region may have forgotten values that it handed out. The record is a cut
+   * that reverts nothing, and has already ended.
    */
   private CommandResult<GlobalDirectoryState> recordLoss(HomeCommand.RecordLoss loss) {
     Cut cut = Cut.begin(loss.region(), next.current()).withTime(HlcTimestamp.MAX);
@@ -276,6 +282,10 @@ final class HomeChanges {
     return none.equals(open) ? CommandResult.done(state) : commit(homes.versions().with(none));
   }
 
+  /**
+   * Records the time of an open cut, or its end if it has a time already. Changes nothing if the
+   * cut or the homes have changed since the heirs gave that time.
+   */
   private CommandResult<GlobalDirectoryState> advance(AdvanceCut advance) {
     Cut cut = advance.cut();
     HomeVersions versions = homes.versions();

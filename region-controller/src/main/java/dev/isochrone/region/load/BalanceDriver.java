@@ -27,9 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evens out the load of a region while this controller leads it: asks the nodes what they serve,
- * and takes the steps that the {@link BalancePolicy} decides. One thread calls {@link #advance},
- * which never blocks.
+ * Evens out the load of a region while this controller leads it. In each <b>round</b>, it asks the
+ * nodes what they serve, and takes the step that the {@link BalancePolicy} decides, if any. One
+ * thread calls {@link #advance}, which never blocks.
+ *
+ * <p>Partitions on the same nodes share a Raft log, and so a leader. A step gives a log another
+ * leader, gives some partitions a log of their own, splits a partition, or merges two.
  */
 public final class BalanceDriver {
   private static final Logger LOG = LoggerFactory.getLogger(BalanceDriver.class);
@@ -37,6 +40,10 @@ public final class BalanceDriver {
   /** The longest time between two rounds, which is the time that a node's report covers. */
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
 
+  /**
+   * At least so many rounds fall into {@code BalanceConfig.after}, the time for which a step must
+   * stay worthwhile.
+   */
   private static final int ROUNDS_MIN = 4;
 
   private final ControlPlane controlPlane;
@@ -50,6 +57,7 @@ public final class BalanceDriver {
   private final long intervalNanos;
 
   private long askedNanos;
+  /** The nodes' answers in the present round; empty between rounds. */
   private Optional<CompletableFuture<Map<NodeId, NodeLoad>>> reports = Optional.empty();
 
   public BalanceDriver(
@@ -101,6 +109,10 @@ public final class BalanceDriver {
             .noneMatch(node -> state.leaving().contains(node.id()));
   }
 
+  /**
+   * Drops the present round, the planned step and the notes for operators, so that the waiting time
+   * of a step begins again.
+   */
   private void restart() {
     policy.restart();
     reports = Optional.empty();

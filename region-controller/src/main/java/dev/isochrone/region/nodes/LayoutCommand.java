@@ -16,7 +16,8 @@ import java.util.TreeSet;
 /**
  * A change of the nodes of a region, or of the partitions that they store. Partitions on the same
  * nodes share a Raft <b>log</b>, which has the id of its first partition. Logs move between nodes
- * as a whole.
+ * as a whole. A split gives some slots of a partition, the <b>parent</b>, to a new partition, its
+ * <b>child</b>.
  */
 public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   @Override
@@ -47,8 +48,8 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   record RemoveNode(NodeId node) implements LayoutCommand {}
 
   /**
-   * Notes whether an operator takes the node away. Such a node stores nothing new. Controllers of
-   * the first release can't read this command.
+   * Notes whether an operator is taking the node out of the region. Such a node gets no new
+   * replicas. Controllers of the first release can't read this command.
    */
   record SetLeaving(NodeId node, boolean isLeaving) implements LayoutCommand {}
 
@@ -108,7 +109,10 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
     }
   }
 
-  /** A split whose child shares its parent's log. Controllers of 0.3.0 can't read it. */
+  /**
+   * A split whose child begins in its parent's log, with the parent's files instead of a copy of
+   * the rows. Controllers of 0.3.0 can't read it.
+   */
   record Fork(SplitPartition split) implements LayoutCommand {}
 
   /**
@@ -122,7 +126,10 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
       }
     }
 
-    /** A merge can begin when the child's log has moved. */
+    /**
+     * Whether a command can begin the copying of rows. That includes {@code EndMove}, because a
+     * merge can begin when the child's log has moved.
+     */
     public static boolean mayBeginTransfer(RegionDirectoryCommand command) {
       return command instanceof SplitPartition
           || command instanceof MergePartition

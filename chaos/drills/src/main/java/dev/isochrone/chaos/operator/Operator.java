@@ -32,9 +32,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Performs the steps of one round of the random operator. A round is several stories that run at
- * the same time. A {@link Story} is a list of steps, each of which waits, injects or ends a fault,
- * or runs a command such as {@code isochrone region failover us-east}.
+ * Performs the steps of one round of the random operator, a test that administers a cluster at
+ * random while it injects faults. A round is several stories that run at the same time. A {@link
+ * Story} is a list of steps, each of which waits, injects or ends a fault, or runs a command such
+ * as {@code isochrone region failover us-east}.
  *
  * <p>Each story has a thread. Each command has its own thread too, because a story may give up on a
  * command that keeps running. Thread-safe.
@@ -51,9 +52,15 @@ final class Operator implements AutoCloseable {
   private final Servers servers;
   private final Recorder recorder;
   private final Consumer<String> journal;
+  /**
+   * Runs the commands, and records those that give a region's rows to other regions, with the
+   * writes that their previews announce as lost. The checker needs that to tell an announced loss
+   * from a bug.
+   */
   private final Takeovers takeovers;
   private final StopSignal closed = new StopSignal();
   private final List<Future<?>> stories = new CopyOnWriteArrayList<>();
+  /** The last run of each command line. Its result is whether the command has succeeded. */
   private final Map<String, Future<Boolean>> commands = new ConcurrentHashMap<>();
   private final List<Finding> defects = new CopyOnWriteArrayList<>();
   private final AtomicLong done = new AtomicLong();

@@ -14,10 +14,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Servers that are processes of this machine.
+ * Runs the random operator, a test of administrative commands under faults, on servers that are
+ * processes of this machine.
  *
- * @param cluster has proxies
- * @param upgradeTo the program that the servers get in an upgrade
+ * @param cluster must have proxies between its servers, which {@code cut} needs
+ * @param upgradeTo the program that the servers get in an upgrade; empty if the run has none
  */
 public record ProcessDeployment(LocalDeployment cluster, Optional<NodeCommandLine> upgradeTo)
     implements Deployment {

@@ -39,14 +39,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One round of the random operator. The caller's thread runs it:
+ * One round of the random operator, a test that runs administrative commands under faults while
+ * clients work. A round has several <b>stories</b> that run at once, each a list of faults and
+ * commands. {@code Broken} ends the round if the cluster fails the test, for example by not
+ * recovering. The caller's thread runs the round:
  *
  * <table>
- *   <caption>The phases</caption>
- *   <tr><td>CALIBRATION<td>new tables; every hot row is written, and reaches all regions
- *   <tr><td>FAULTS<td>clients and stories run, and {@code status} is watched
- *   <tr><td>HEALING<td>the operator follows {@code status} until everything serves
- *   <tr><td>SETTLING<td>clients stop, and regions converge; then the checks run
+ * <caption>The phases</caption>
+ * <tr><td>CALIBRATION<td>new tables; every hot row is written, and reaches all regions
+ * <tr><td>FAULTS<td>clients and stories run, and {@code status} is watched
+ * <tr><td>HEALING<td>the operator follows {@code status} until everything serves
+ * <tr><td>SETTLING<td>clients stop, and regions converge; then the checks run
  * </table>
  */
 final class RoundRun {

@@ -35,11 +35,16 @@ import java.util.function.Predicate;
 
 /**
  * The faults of a drill that concern whole regions. A new region joins, or a region returns after
- * the others have dropped the changes that it lacks from their outboxes. In both cases the region
- * must get a copy of all rows. A region can also be removed, as an operator does it. Not
- * thread-safe.
+ * the others have <b>given it up</b>: they have dropped the changes that it lacks from their
+ * outboxes. In both cases the region must get a copy of all rows. A region can also be removed, as
+ * an operator does it. Not thread-safe.
+ *
+ * <p>Each fault returns a {@code FaultRemoval}, which the drill runs when the fault's time is over.
+ * Here it undoes nothing, but waits for the change to end, and checks the result.
  *
  * @param workloads learn which writes the preview of a removal named as possibly lost
+ * @param stepKills kills servers at the steps of a protocol, on other threads, if the drill has
+ * that fault
  */
 record RegionChanges(
     DrillRun.Params params,

@@ -8,6 +8,9 @@ import java.util.OptionalInt;
 /**
  * A fault that a drill injects for some time, or a change that it makes as an operator. {@link
  * FaultText} defines the text syntax.
+ *
+ * <p>A <b>round</b> is one pass through all faults of a drill. Regions are given by number: 0 is
+ * the region that the text calls A.
  */
 public sealed interface Fault {
   /** A fault of some servers. */

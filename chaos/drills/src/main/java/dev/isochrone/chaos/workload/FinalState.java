@@ -23,7 +23,12 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.UnaryOperator;
 
-/** Reads the final rows of a workload's table in one region, and converts them for the checkers. */
+/**
+ * Reads the final rows of a workload's table in one region, and converts them for the checkers.
+ *
+ * <p>The checkers compare them with the <b>history</b>, here the record of the clients' operations.
+ * The history has each key with the workload's name before it, as in {@code name/key}.
+ */
 record FinalState(WorkloadContext context, Region region, Table table) {
 
   /** Reads through a client in this region. */
@@ -94,9 +99,11 @@ record FinalState(WorkloadContext context, Region region, Table table) {
   }
 
   /**
-   * Returns the conflict log of a table with homes.
+   * Returns the conflict log of a table with homes, whose records are the late writes of failed
+   * regions.
    *
-   * @param historyKey finds the key in the history for that of a row
+   * @param historyKey turns a row's key, with the workload's name before it, into the key under
+   * which the history has the operations on that row
    */
   List<FailoverChecker.LateWrite> lateWrites(UnaryOperator<String> historyKey)
       throws RefusedException {

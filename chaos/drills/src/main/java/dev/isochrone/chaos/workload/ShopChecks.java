@@ -15,7 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks that the requests of {@link ShopWorkload} took effect whole and once. Thread-safe. */
+/**
+ * Checks that the requests of {@link ShopWorkload} took effect whole and once. Thread-safe.
+ *
+ * <p>Each request has a unique token. Its transaction also inserts <b>receipts</b>, rows with that
+ * token, whose number depends on the kind of request. So the receipts show which requests have
+ * committed, and the other tables must agree with them.
+ */
 final class ShopChecks {
   /**
    * One query in each line. Each returns the rows that a torn or doubled commit has left

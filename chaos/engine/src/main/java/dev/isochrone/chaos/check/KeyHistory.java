@@ -51,7 +51,11 @@ final class KeyHistory {
     return writesByValue.getOrDefault(value, List.of());
   }
 
-  /** Returns the versions of all acknowledged writes, as far as the answers contained them. */
+  /**
+   * Returns the versions of all acknowledged writes, as far as the answers contained them. Each is
+   * a <b>floor</b>: a version with the operation by which a client learned it. Later reads must
+   * show at least that version.
+   */
   List<KnownVersionTimeline.Floor> acknowledgedVersions() {
     List<KnownVersionTimeline.Floor> floors = new ArrayList<>();
     for (Operation write : writes) {

@@ -12,7 +12,12 @@ import java.util.Optional;
  * rely on these rules: timestamps increase in log order across leader changes, closed timestamps
  * never decrease, all replicas have the same log, and a term has one leader.
  *
- * <p>Figures: {@code logs}, {@code entries}, {@code versions}, {@code leaderships}.
+ * <p>An entry reserves the timestamps from its {@code at} to its {@code last}. Versions of the
+ * log's own region must lie in that range, and after all timestamps that earlier entries have
+ * closed. Versions from other regions have their own times.
+ *
+ * <p>The verdict reports these counts as figures: {@code logs}, {@code entries}, {@code versions},
+ * {@code leaderships}.
  */
 public final class LogChecker {
   /** A log index or a term of one partition. */

@@ -48,7 +48,14 @@ import org.jspecify.annotations.Nullable;
  * Reads the catalog and the rows of a cluster for a backup, through the Java client. It also tells
  * the client to avoid the regions that are away.
  *
- * @param domain empty for the rows that no residency domain binds
+ * <p>A backup keeps a table as a <b>chain</b>: a <b>base</b>, which has the rows as of the moment
+ * {@code chain.from()}, and then the changes from the table's feed. {@code copy} reads the base in
+ * steps, and {@code follow} the changes. The chain's {@code resume} continues the scan, and its
+ * {@code token} the feed. A multi-master table without history has no feed, so its base is a scan
+ * of the present.
+ *
+ * @param domain the residency domain whose rows are read; empty for the rows that no residency
+ * domain binds
  */
 public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
     implements BackupSource {

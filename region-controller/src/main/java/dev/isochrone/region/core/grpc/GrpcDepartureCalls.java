@@ -30,9 +30,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Calls {@code isochrone.internal.v1.Departures}. Thread-safe; never blocks. */
+/**
+ * Makes the calls of a controller to the nodes when a region leaves the cluster or is failed over,
+ * through {@code isochrone.internal.v1.Departures}. It uses {@link ControllerClient} for nodes too,
+ * as a client that tries several addresses in turn. Thread-safe; never blocks.
+ */
 public final class GrpcDepartureCalls implements DepartureCalls {
-  /** Well below the timeout of the node that forwards the operator's request. */
+  /**
+   * How long a node may take to report its status; a slower node is left out. It is well below the
+   * timeout of the node that forwards the operator's request.
+   */
   private static final Duration SURVEY_MAX = Duration.ofSeconds(3);
 
   private final Channels channels;

@@ -99,8 +99,9 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   }
 
   /**
-   * Whether a new caller of this name would inherit rights or members from the schema. Being only
-   * an object's nominal owner, who has no rights, does not count.
+   * Whether a new caller of this name would inherit rights or members from the schema. Being an
+   * object's owner counts only with the flag {@code OWNED}. Without that flag the owner is only a
+   * name, and has no rights.
    */
   public static boolean hasLegacy(Schema schema, String role) {
     return schema.role(role).isPresent()
@@ -192,6 +193,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     return isSuperuser(member) || memberships(member).contains(role);
   }
 
+  /**
+   * Whether a member may grant the role to others. A definition maps each membership to whether it
+   * has the admin option.
+   */
   public boolean hasAdminOption(String member, String role) {
     return isSuperuser(member)
         || memberships(member).stream()

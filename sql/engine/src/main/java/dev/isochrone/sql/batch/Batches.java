@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cursor over a scan at a partition, which processes rows in batches. It serves one <b>page</b>
- * of a fragment: the rows that one request of the gateway covers.
+ * of a fragment. A fragment is the part of a query's plan that runs at the partition, and a page
+ * has the rows that one request of the gateway covers. A page ends early when it is full, so the
+ * source must know up to which row the scan is <b>consumed</b>: the next page continues there.
  *
  * <p>An operator that gives at most one row for each input row, such as a filter or projection,
  * adds a <b>step</b> to this cursor. A step runs for a whole {@code Batch}. Other operators take
@@ -142,6 +144,10 @@ public final class Batches implements Node.Cursor {
     return hasEnded;
   }
 
+  /**
+   * Reads a batch, and runs the steps. Returns null if a step has failed; the batch then runs again
+   * row by row.
+   */
   private @Nullable Batch read() {
     List<RowBytes> rows = source.next();
     hasEnded = rows.isEmpty();

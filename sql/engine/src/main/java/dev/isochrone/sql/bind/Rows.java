@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A bound query. Its columns are not yet computed into slots, so a literal among them can still
- * take the type that its user wants.
+ * A query whose names and types are resolved: a plan node, and the result columns as expressions
+ * over that node's outputs. Only {@code project} computes the columns into slots, the places that
+ * hold the values of a row while a plan runs. Until then a literal among them can still take the
+ * type that the enclosing statement wants, as the {@code '1'} in {@code INSERT INTO t SELECT '1'}
+ * does.
  */
 public record Rows(Node node, List<NamedValue> columns) {
   public List<Scalar> values() {

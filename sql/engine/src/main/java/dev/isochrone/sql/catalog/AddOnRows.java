@@ -9,7 +9,11 @@ import dev.isochrone.sql.type.Collations;
 import dev.isochrone.sql.type.Type;
 import java.util.Optional;
 
-/** The rows about collations and extensions. */
+/**
+ * Fills the catalog tables about <b>add-ons</b>, which are collations and extensions: {@code
+ * pg_collation}, {@code pg_extension} and {@code pg_available_extensions}. {@link Visible} gives
+ * the objects that the session may see.
+ */
 final class AddOnRows {
   private static final int C_OID = 950;
   private static final int FIRST_LOCALE_OID = 12_338;
@@ -22,6 +26,10 @@ final class AddOnRows {
     return addOn.definition().body() instanceof Extension ? "pg_extension" : "pg_collation";
   }
 
+  /**
+   * The OID of the collation of a column with this type: one that a user has created, a built-in
+   * one, or else the type's default.
+   */
   static int collationOf(Visible visible, Type type) {
     return type.asColumn()
         .collation()

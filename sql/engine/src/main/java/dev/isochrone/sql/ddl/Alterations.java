@@ -34,7 +34,11 @@ import java.util.function.Consumer;
  * <p>Each action of {@code ALTER TABLE} becomes one or more <b>steps</b>, functions that change an
  * {@link Edit}. For example, {@code ADD COLUMN} adds the column, fills it, and then adds each of
  * its constraints. If no step needs work on rows, all steps are stored as one change. Otherwise
- * they run one after the other, each with its validation or rewrite.
+ * they run one after the other, each with its rewrite or <b>validation</b>, which checks or indexes
+ * the existing rows.
+ *
+ * <p>An edit named {@code view} is only for looking objects up, and is never stored. A {@code
+ * Table} is immutable, so {@code edit.current} returns its form after the changes so far.
  */
 final class Alterations {
   private final Editor editor;
@@ -50,7 +54,12 @@ final class Alterations {
     this.table = table;
   }
 
-  /** Chooses the weakest way to lock that suits all actions of the statement. */
+  /**
+   * Chooses the weakest way to lock that suits all actions of the statement. From weak to strong:
+   * {@code BESIDE_WRITERS} lets writers go on. {@code GENTLY} locks them out, but lets new ones
+   * pass while it waits for the lock. {@code WITHOUT_WRITERS} locks out writers, and {@code
+   * WITHOUT_READERS} also readers.
+   */
   static Editor.Mode modeOf(Definition.Alter alter) {
     if (alter.actions().stream().allMatch(Alterations::isTuning)) {
       return Editor.Mode.BESIDE_WRITERS;
@@ -261,7 +270,10 @@ final class Alterations {
     }
   }
 
-  /** Translates an action into steps, each of which needs at most one validation or rewrite. */
+  /**
+   * Translates an action into steps, each of which needs at most one validation or rewrite. Actions
+   * that {@code alterTable} runs itself, such as {@code VALIDATE CONSTRAINT}, have no steps.
+   */
   private List<Consumer<Edit>> steps(Edit view, Alteration action) {
     Table now = view.current(table);
     return switch (action) {

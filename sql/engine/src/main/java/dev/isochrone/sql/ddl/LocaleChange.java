@@ -40,6 +40,7 @@ final class LocaleChange {
       ObjectDefinition definition = object.definition();
       Collation old =
           definition.hasDefaultCollation() ? definition.defaultCollation() : schema.collation();
+      // The id 0 means that the object has no stored definition.
       if (object.id() == 0 || old.equals(wanted)) {
         continue;
       } else if (!old.isBytewise() || !wanted.isBytewise()) {

@@ -40,13 +40,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code CREATE TABLE}. */
+/**
+ * Runs {@code CREATE TABLE} and {@code CREATE TABLE AS}.
+ *
+ * <p>DDL runs in steps. {@code editor.run} gives a step an {@link Edit}, which collects changes of
+ * definitions in a <b>draft</b>, and then stores the draft. A step is repeated if the schema has
+ * changed meanwhile. {@code editor.view} gives an edit that is only for looking objects up. A
+ * {@code Table} is immutable, so {@code edit.current} returns its form after the changes so far.
+ */
 final class NewTables {
 
   private NewTables() {}
 
   static void create(Editor editor, Definition.CreateTable create) {
     Edit done = editor.run(edit -> create(edit, create));
+    // The draft is empty if IF NOT EXISTS has skipped the statement.
     if (!done.draft().isEmpty()) {
       if (create.partitioning().orElse(null) instanceof PartitionClause.Of of) {
         PartitionedTables.checkOptions(create.options(), /* isParent= */ false);
@@ -173,8 +181,8 @@ final class NewTables {
   }
 
   /**
-   * Creates a table with plain columns and a hidden key. The caller adds defaults, keys and
-   * constraints.
+   * Creates a table with plain columns, whose rows are stored under a hidden key, a random UUID.
+   * The caller adds defaults, keys and constraints.
    */
   static Table begin(
       Edit edit, String schema, String name, List<Type.Field> fields, TableOptions options) {
@@ -213,6 +221,11 @@ final class NewTables {
     return edit.current(table);
   }
 
+  /**
+   * Runs {@code CREATE TABLE AS}, and returns its command tag.
+   *
+   * @param onFilled runs after the query's rows are inserted
+   */
   static String createAs(Editor editor, Definition.CreateTableAs create, Runnable onFilled) {
     Context session = editor.context();
     Command command =

@@ -19,8 +19,12 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Amends the stored texts of the views that use what an edit has renamed. The objects that its
- * methods take are as they were before the edit.
+ * Amends the stored texts of the views that use what an edit has renamed. A view is stored as the
+ * text of its query, so a rename would otherwise break it.
+ *
+ * <p>The objects that these methods take are as they were before the edit. {@code
+ * edit.draft().basis()} is the schema from before the edit, in which the old texts are resolved,
+ * and {@code edit.schema()} the one after it.
  */
 final class RenamedViews {
   private RenamedViews() {}

@@ -29,9 +29,9 @@ record CounterAssignment(String column, Scalar counter, Scalar value, boolean is
   }
 
   /**
-   * Refuses an addition to a column that is no counter, in a table that merges its rows. If two
-   * writers raise 5 to 6, their values are equal, so nothing would record that one addition is
-   * lost.
+   * Refuses an assignment such as {@code n = n + 1} to a column that is no counter, in a
+   * multi-master table that merges its rows. If two writers raise 5 to 6, their values are equal,
+   * so nothing would record that one addition is lost.
    */
   static void checkNoAddition(String column, ValueSlot slot, Scalar value) {
     if (value instanceof Scalar.Call && !slot.type().is(Types.JSONB) && adds(value, slot)) {

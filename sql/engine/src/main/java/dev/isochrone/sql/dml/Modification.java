@@ -23,5 +23,9 @@ interface Modification {
   @CanIgnoreReturnValue
   Triggers.Firing begin(RowWriter writer);
 
+  /**
+   * Changes the rows of the source through {@code writer}, and shows each changed row to {@code
+   * changed}, which counts it and computes {@code RETURNING}.
+   */
   void apply(Execution run, RowWriter writer, ChangedRows changed);
 }

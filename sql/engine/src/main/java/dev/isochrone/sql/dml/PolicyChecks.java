@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies that the rows of a write must meet, or else it fails.
+ * The policies of row-level security that the rows of a write must meet, or else it fails.
  *
  * @param written for each inserted or updated row
  * @param existing for the row that {@code ON CONFLICT DO UPDATE} finds

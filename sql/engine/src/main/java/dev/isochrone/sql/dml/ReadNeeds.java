@@ -38,17 +38,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Collects the {@link RegionNeeds} of a statement's reads, locks and sequences. It walks the plan,
- * and adds a {@link Need} for each request that a run would make, with its round trips and how
- * often it arises.
+ * Predicts which regions the reads, locks and sequences of a statement ask, without reading any
+ * row. The result becomes part of its {@link RegionNeeds}. It walks the plan, and adds a {@link
+ * Need} for each request that a run would make, with its round trips and how often it arises. So it
+ * imitates the real readers, and must change when they do.
  *
  * <p>A <b>chain</b> is the part of a plan that runs at the partitions as a fragment, and is given
- * by its top node.
+ * by its top node. {@code MANY} stands for a number of rows or keys that only a run can tell. The
+ * last argument of a need is the number of keys that it adds to the commit: locked keys, and keys
+ * that a validated transaction has read.
  */
 final class ReadNeeds {
   private final ExpectedHomes homes;
   private final Execution run;
   private final List<Need> needs;
+  /** The common tables, subqueries and searches for homes that are counted already. */
   private final Set<Object> seen = Sets.newIdentityHashSet();
 
   /**
@@ -154,6 +158,11 @@ final class ReadNeeds {
     }
   }
 
+  /**
+   * Adds the locks of a scan's rows. A <b>locking get</b> reads and locks one row by its key in a
+   * single request. If that request is all that is needed ({@code isDirect}), no read is added for
+   * the input.
+   */
   private void addLock(Lock lock, Per per) {
     TableScan scan = scanOf(lock.input(), lock.scan());
     Table table = scan.table();

@@ -72,7 +72,11 @@ final class WriteBinder {
 
   private final Role role;
 
-  /** Whether it uses values of its table, and so needs the privilege and the policies of SELECT. */
+  /**
+   * Whether the statement uses values of its table, and so needs the privilege and the row security
+   * policies of SELECT. {@code RETURNING} gives the first value, and binding the other clauses can
+   * turn it on.
+   */
   private boolean readsTarget;
 
   WriteBinder(Binding binding, Scope outer, Write write, Role role) {
@@ -91,6 +95,7 @@ final class WriteBinder {
 
   PlannedWrite bind() {
     TableSpec spec = target.table().spec();
+    // The writes to such tables wait in the transaction until it commits.
     boolean isBuffered =
         spec.attributes().isTransactional()
             || (spec.isMultiMaster()
@@ -122,6 +127,8 @@ final class WriteBinder {
     List<NamedValue> returning =
         new ExprBinder(binding, scope, "RETURNING").typedItems(write.returning());
     PolicyChecks policies = PolicyChecks.of(target, write, readsTarget);
+    // An insert that also reads its table must not see its own rows. Its target is added to the
+    // binding's reads only afterwards, so that the target itself does not count as a read.
     if (change instanceof Insert insert
         && target.table().withPartitions().stream().anyMatch(binding.reads()::contains)) {
       change = insert.readingTarget(NamedValue.values(returning));
@@ -145,6 +152,7 @@ final class WriteBinder {
     Node found = Filter.of(from.node(), conditions(where, scope));
     Optional<List<Scalar>> values = values(assignments, scope);
     RowLockMode mode = values.isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
+    // If the statement reads further rows, it must keep its snapshot even after a wait for a lock.
     boolean readsMore =
         role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
     List<ValueSlot> slots = target.scan().outputs();
@@ -308,7 +316,10 @@ final class WriteBinder {
     return positions;
   }
 
-  /** A whole row: these values, defaults for the other columns, and no key yet. */
+  /**
+   * Returns a whole row: these values at these positions, and defaults for the other columns. A
+   * whole row has one further slot at its end, for the row's key, which is still null.
+   */
   private List<Scalar> row(List<Integer> positions, List<? extends Scalar> values) {
     List<Scalar> row = new ArrayList<>();
     IntStream.range(0, target.table().columns().size())
@@ -345,6 +356,10 @@ final class WriteBinder {
         conditions(clause.where(), scope));
   }
 
+  /**
+   * Returns the unique indexes whose violations the clause handles. PostgreSQL calls them arbiters;
+   * they are unrelated to the region of that name.
+   */
   private List<Index> arbiters(Write.OnConflict clause) {
     List<Index> unique = target.table().indexes().stream().filter(Index::isUnique).toList();
     if (clause.constraint().isPresent()) {

@@ -52,13 +52,20 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes what a {@link FragmentWriter} has written. Arguments are evaluated from left to right, so
- * their order in each constructor call is the order of the encoding.
+ * Decodes a {@link Fragment}, which is the part of a query's plan that a gateway sends to the
+ * partitions. A {@link FragmentWriter} has written it: the session's styles, time zone and start of
+ * transaction, then the tree of plan nodes.
+ *
+ * <p>Java evaluates arguments from left to right, so their order in each constructor call is the
+ * order of the encoding.
  */
 final class FragmentReader {
   private final ByteReader in;
 
-  /** Slots get new numbers, without gaps. */
+  /**
+   * The slots read so far, by their numbers in the encoding. A slot is the place of one value, such
+   * as a column, while the plan runs. Slots get new numbers here, without gaps.
+   */
   private final Map<Long, ValueSlot> slots = new HashMap<>();
 
   private final ZoneId timeZone;
@@ -140,6 +147,10 @@ final class FragmentReader {
                     DocumentCodec.decodeValue(in))));
   }
 
+  /**
+   * Reads the rows that the gateway has sent as the right side of a join, and builds their hash
+   * table.
+   */
   private Node broadcast() throws FormatException {
     List<ValueSlot> columns = slots();
     List<Scalar> keys = scalars();

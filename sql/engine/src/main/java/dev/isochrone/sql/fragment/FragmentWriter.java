@@ -53,9 +53,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Encodes a chain of operators above one scan as a fragment, for one run. It computes all that does
- * not depend on the scanned rows, and sends the results: parameters, subqueries, and the hash
- * tables of joins. {@link FragmentReader} must read in the same order.
+ * Encodes a <b>fragment</b>: the part of a query's plan that the gateway sends to the partitions,
+ * so that they run it on their own rows. That part is a <b>chain</b> of operators above one scan,
+ * and is given by its top node.
+ *
+ * <p>A fragment serves one run of the plan. The writer computes all that does not depend on the
+ * scanned rows, and sends the results: parameters, subqueries, and the hash tables of joins. {@link
+ * FragmentReader} must read in the same order.
  */
 final class FragmentWriter {
   /**
@@ -63,7 +67,7 @@ final class FragmentWriter {
    */
   static final int BYTES_MAX = 5 << 19;
 
-  /** The chain can't travel in this run. */
+  /** The chain can't be sent to the partitions in this run, so the gateway must run it. */
   private static final class Unfit extends RuntimeException {
     Unfit() {
       super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
@@ -83,6 +87,9 @@ final class FragmentWriter {
    * them is sent as a constant.
    */
   private final Set<ValueSlot> filled = new HashSet<>();
+  /**
+   * The other tables in which the fragment looks up rows, within the partition of the scanned row.
+   */
   private final Set<TableSpec> colocated = new LinkedHashSet<>();
 
   private FragmentWriter(Node top, List<ValueSlot> outputs, Execution run) {

@@ -7,8 +7,12 @@ import java.time.Instant;
 import java.time.ZoneId;
 
 /**
- * The few properties of a session that a fragment has, as does other work off the session's thread.
- * Asking it for anything else fails.
+ * The part of a session's environment that is available away from the session's thread, above all
+ * to a fragment: the part of a query's plan that runs at a partition. Asking it for anything else,
+ * such as the present time, fails.
+ *
+ * @param styles the session's settings for the text of dates, intervals and bytes
+ * @param onCheck runs at each check for cancellation, and throws to stop the work
  */
 public record Surroundings(
     ZoneId timeZone, Styles styles, Instant transactionStart, Runnable onCheck)

@@ -13,12 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of an aggregate.
+ * A call of an aggregate function, such as {@code sum(price) FILTER (WHERE paid)}.
  *
- * @param filter the rows that count
+ * @param order the order in which the function gets its rows; empty for any order
+ * @param filter the condition for the rows that count
  */
 public record AggregateCall(
     Scalar.Call call, boolean isDistinct, List<SortKey> order, Scalar filter) {
+  /** The estimated memory of one group's state, apart from what grows with its rows. */
   private static final int STATE_BYTES = 96;
 
   public List<Scalar> scalars() {
@@ -53,7 +55,12 @@ public record AggregateCall(
     private final Execution run;
     private final Memory.Account memory;
     private final Accumulator accumulator;
+    /** Collects the group's rows until {@code result} sorts them; null if the call has no order. */
     private final @Nullable Sorter waiting;
+    /**
+     * How many of the collected rows the function gets. A strict function skips those with a null
+     * argument.
+     */
     private long waitingRows;
 
     private State(Execution run, Memory.Account memory) {
@@ -97,12 +104,17 @@ public record AggregateCall(
       }
     }
 
+    /** Adds the partial result of other rows of the group, as {@code state} has returned it. */
     void merge(@Nullable Object state) {
       if (state != null) {
         ((Accumulator.Mergeable) accumulator).merge(state);
       }
     }
 
+    /**
+     * Returns the partial result, such as a sum and a count for {@code avg}. The call must be
+     * mergeable.
+     */
     @Nullable Object state() {
       return ((Accumulator.Mergeable) accumulator).state();
     }

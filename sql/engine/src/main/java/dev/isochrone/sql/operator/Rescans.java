@@ -67,7 +67,9 @@ final class Rescans {
   /**
    * One way to hash the rows.
    *
+   * @param keys the expressions over the input's row by which it is hashed
    * @param guards the conditions on the outer row alone
+   * @param conditions the same conditions, divided into equalities with the outer row and others
    * @param list a further key, which must equal any element of an outer array
    */
   private record Search(
@@ -142,9 +144,13 @@ final class Rescans {
   private final Supplier<Optional<Hashing>> hashing = Suppliers.memoize(this::findHashing);
   private final Supplier<Memory.Account> counters;
   private long tablesBytes;
+  /** Whether {@code filter} has been called before, so that the input is now read again. */
   private boolean isRepeated;
 
-  /** Whether a row has failed to enter a table. */
+  /**
+   * Whether computing a row's key for a hash table has failed. Later attempts then prefer the
+   * {@code whole} search to those of the branches.
+   */
   private boolean hasFailed;
 
   Rescans(Node input, List<Scalar> conditions, Execution run) {

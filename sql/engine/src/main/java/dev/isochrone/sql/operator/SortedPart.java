@@ -17,8 +17,10 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a part of a {@link SpilledIndex}, sorted by hash into blocks of the statement's file.
- * Memory has the first hash of each block, so a search reads one small block.
+ * The rows of one part of a {@link SpilledIndex}, which is a hash join's table that is too large
+ * for memory, and is divided into parts by hash. This class sorts the part by hash into blocks of
+ * the statement's temporary file. Memory has the first hash of each block, so a search reads one
+ * small block.
  */
 final class SortedPart {
   static final int BLOCK_BYTES = 1 << 10;
@@ -26,6 +28,7 @@ final class SortedPart {
 
   private final SpillFile file;
   private final ImmutableIntArray firstHashes;
+  /** The position of each block in the file, followed by the end of the last block. */
   private final ImmutableLongArray bounds;
 
   /**
@@ -104,6 +107,7 @@ final class SortedPart {
       return endOfData();
     }
 
+    /** Reads the next blocks that can have the hash, several at once; false if there are none. */
     private boolean advance() {
       int first = next;
       while (next < firstHashes.length()

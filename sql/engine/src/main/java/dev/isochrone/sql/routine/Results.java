@@ -7,10 +7,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call expects of a function's body.
+ * Tells the body of a user's function, trigger or {@code DO} block what it must return, and how.
  *
- * @param type {@code trigger} if it needs a value, but ignores it
- * @param outputs the variables of its output parameters
- * @param set takes the values of a set
+ * @param type the type to which the result is converted; for a set, that of each element. The type
+ * {@code trigger} means that the body must return a value, which the call then ignores
+ * @param outputs the variables of the function's output parameters, whose values form the result
+ * @param set receives each value if the function returns a set; otherwise empty
  */
 record Results(Type type, List<Frame.Variable> outputs, Optional<Consumer<@Nullable Object>> set) {}

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a nested statement. Its rows last until it is closed.
+ * The result of a statement that a user's function has run. Its rows last until it is closed.
  *
- * @param type a record of its columns; empty if it returns no rows
+ * @param type a record type of its columns; empty for a statement that returns no rows, such as an
+ * {@code INSERT} without {@code RETURNING}
  * @param count the rows that it has written or returned
  */
 public record Returned(Optional<Type> type, RowSpool rows, long count, Memory memory)
@@ -47,7 +48,7 @@ public record Returned(Optional<Type> type, RowSpool rows, long count, Memory me
     return Iterators.transform(rows.iterator(), values -> new Datum(row, Arrays.asList(values)));
   }
 
-  /** The next of its rows, or else a row of nulls. */
+  /** The next row of an iterator over this result, or a row of nulls if none is left. */
   Datum nextOf(Iterator<Datum> rest) {
     return rest.hasNext()
         ? rest.next()

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An expression or predicate of an index, bound to the columns of its table. */
 public interface Formula {
-  /** Binds stored texts. The binder of SQL lies above this package. */
+  /**
+   * Turns the stored text of an expression into a formula. It is an interface because the binder of
+   * SQL depends on this package, which therefore can't call it directly.
+   */
   interface Binder {
     Formula bind(Schema schema, Table table, String text);
   }

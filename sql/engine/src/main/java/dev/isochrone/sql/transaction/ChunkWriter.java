@@ -23,13 +23,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A {@link WriteBatcher} for rows that may have large values; see {@link Chunks}. It writes the
- * chunks of the values that change, and deletes those that a row no longer needs.
+ * A {@link WriteBatcher} for rows that may have large values. If a row is too large to store, each
+ * of its large values is replaced by a <b>reference</b>, which has the value's length and digest.
+ * The bytes go into <b>chunks</b>: further rows of the same table, whose keys continue the row's
+ * key ({@link Chunks}).
+ *
+ * <p>This class writes the chunks of the values that change, and deletes those that a row no longer
+ * needs.
  */
 public final class ChunkWriter {
   private static final int VALUE_BYTES_MAX = 16 << 20;
 
-  /** The tag and the length of such a value. */
+  /**
+   * The bytes of an encoded value's tag and length, which don't count towards {@code
+   * VALUE_BYTES_MAX}.
+   */
   private static final int HEADER_BYTES = 5;
 
   /**

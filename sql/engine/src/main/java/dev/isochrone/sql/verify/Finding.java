@@ -3,9 +3,10 @@ package dev.isochrone.sql.verify;
 import dev.isochrone.model.key.Key;
 
 /**
- * The rows or entries of one table that have the same problem.
+ * A result of verifying a table: its rows or index entries that have the same problem.
  *
  * @param name that of the index, the foreign key or the table
+ * @param found how many have the problem, including the repaired ones
  * @param example the stored key of one row, which must not reach logs
  */
 public record Finding(String name, Problem problem, long found, long repaired, Key example) {
@@ -19,7 +20,9 @@ public record Finding(String name, Problem problem, long found, long repaired, K
     DIVERGED(
         "differing replicas", "update or delete the row in a region that has it, then " + REPAIR),
     INCOMPLETE("incomplete large values", "remove the row with 'isochrone delete'"),
+    /** A row whose foreign key names a parent row that does not exist. */
     ORPHAN("orphans", "insert the parent, or change or delete the row"),
+    /** A row that is in another home than its parent, so that queries by that parent miss it. */
     STRAY("strays", "run ALTER TABLE ... VALIDATE CONSTRAINT, which moves them to their parents");
 
     private final String label;

@@ -29,14 +29,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects entries that were wrong at a snapshot. Like a writer, each of its small transactions
- * locks rows and then entries, and acts on their newest versions.
+ * Corrects the entries of an index that a verification has found wrong at its snapshot: adds
+ * missing entries, and removes surplus ones. The rows may have changed since. So like a writer,
+ * each of its small transactions locks rows and then entries, and acts on their newest versions.
  */
 record IndexRepair(Context context, Index index) {
   private static final int ROWS_MAX = 256;
   private static final int ATTEMPTS_MAX = 10;
 
-  /** Writers wait for the rows that a waiting repair has locked already. */
+  /** Short, because other writers wait for the rows that a waiting repair has locked already. */
   private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(5);
 
   /**
@@ -55,8 +56,11 @@ record IndexRepair(Context context, Index index) {
 
   /**
    * Removes those of these entries that are unchanged, and whose row is still absent or has other
-   * values. For each it leaves a {@link EntryCodec#repairMark}, because an erasure can't compute
-   * such entries from the row's versions.
+   * values.
+   *
+   * <p>A removed entry stays in history. An erasure computes a row's entries from the row's
+   * versions, and would miss this wrong one. So the repair also deletes a special key, the {@link
+   * EntryCodec#repairMark}. An erasure that finds this deletion scans the index.
    */
   void remove(List<Row> entries) {
     List<Key> _ = inBatches(entries, ROWS_MAX, 1, this::remove);

@@ -47,6 +47,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A new child locks the key of its parent. So a concurrent removal of that parent waits, and
  * then finds the child.
+ *
+ * <p>In a table with {@code home_of}, a row lives in the home of its parent. The foreign key to
+ * that parent is the table's <b>home key</b>. A child in another home than its parent is a
+ * <b>stray</b>, and {@code moves} takes it to the parent's home. A move changes the row's stored
+ * key, which begins with the home.
  */
 final class ForeignKeys {
   /** The number of hash values by which {@code haveTooManyParents} counts. */
@@ -76,7 +81,9 @@ final class ForeignKeys {
    */
   private final Map<Reference, KnownParents> knownParents = new HashMap<>();
 
+  /** False if all foreign keys shall behave as with {@code NO ACTION}. */
   private boolean hasActions = true;
+  /** Gives the {@code ON DELETE} action of a foreign key. An erasure overrides the declared one. */
   private Function<Reference, Action> onDelete = reference -> reference.key().onDelete();
 
   ForeignKeys(

@@ -28,7 +28,11 @@ final class Regex {
   /** Whether RE2 certainly captures the same groups as PostgreSQL. */
   private final boolean areGroupsExact;
 
-  /** Whether the pattern is for a {@link FramedText}. */
+  /**
+   * Whether the pattern is for a {@link FramedText}. RE2's word boundaries know only ASCII letters.
+   * So such a text puts each character into a <b>frame</b> of fixed width, between ASCII markers of
+   * the same kind, and the pattern is rewritten to match whole frames.
+   */
   private final boolean isFramed;
 
   Regex(

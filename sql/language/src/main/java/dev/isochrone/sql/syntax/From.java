@@ -3,12 +3,16 @@ package dev.isochrone.sql.syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** An item of a {@code FROM} clause. */
+/**
+ * An item of a {@code FROM} clause, as the parser has read it. A component {@code at} is an index
+ * in the statement's text, for error messages.
+ */
 public sealed interface From {
   record Alias(int at, String name, List<String> columns) {}
 
   record Named(QualifiedName name, Optional<Alias> alias) implements From {}
 
+  /** A subquery. */
   record Derived(Query query, boolean isLateral, Alias alias) implements From {}
 
   /** A call with the column definitions of its records, if it has any. */

@@ -29,6 +29,7 @@ final class Tokens {
 
   private final String text;
   private final List<Token> tokens;
+  /** Whether the first of three parts of a name may be this database. */
   private final Predicate<String> isDatabase;
   private int next;
 
@@ -38,7 +39,10 @@ final class Tokens {
   /** The level of the deepest node below the node that is being parsed. */
   private int deepest;
 
-  /** How many extra copies of tokens the tree has, as of the left side of {@code BETWEEN}. */
+  /**
+   * How many tokens the tree has more than once. For example, the left side of {@code BETWEEN}
+   * appears in two comparisons.
+   */
   private int repeats;
 
   /** The string of the statement's {@code AS OF SYSTEM TIME}. */
@@ -50,6 +54,7 @@ final class Tokens {
   /** Learns of each item of a select list that has no alias, and of the index after it. */
   private ObjIntConsumer<Expr> bareItems = (item, end) -> {};
 
+  /** Learns of conditions and column values, to find the literals that parameters could replace. */
   private Optional<PlainValues> values = Optional.empty();
 
   /**
@@ -300,8 +305,9 @@ final class Tokens {
   }
 
   /**
-   * Returns the {@link Parsed#shape} of the tokens from a position up to the current one. A long
-   * shape is cut off.
+   * Returns the {@link Parsed#shape} of the tokens from a position up to the current one: their
+   * text without comments, and with a parameter such as {@code $1} in place of each constant. A
+   * long shape is cut off.
    */
   String shapeFrom(int first) {
     List<Token> own = tokens.subList(first, next);

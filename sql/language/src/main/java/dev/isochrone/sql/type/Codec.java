@@ -6,13 +6,21 @@ import dev.isochrone.model.document.ValueType;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The text, bytes and order of the values of a type, which have the class {@code T}. */
+/**
+ * Converts and compares the values of one SQL type, whose Java class is {@code T}. {@code parse}
+ * and {@code format} handle PostgreSQL's text format, and {@code decode} and {@code encode} its
+ * binary format. Tables store neither of these, but documents, whose fields have the type {@code
+ * storedAs}.
+ */
 interface Codec<T> {
   T parse(String text, Environment environment);
 
   String format(T value, Environment environment);
 
-  /** Reads a value that fills the buffer. The caller reports bytes that are missing or left. */
+  /**
+   * Reads a value from the whole buffer. The caller raises the error if the buffer is too short, or
+   * if bytes remain.
+   */
   T decode(ByteBuffer in, Environment environment);
 
   void encode(T value, ByteWriter out, Environment environment);
@@ -29,7 +37,10 @@ interface Codec<T> {
     return Optional.of(ValueType.STRING);
   }
 
-  /** The value for a stored string. Codecs whose values are no strings override it. */
+  /**
+   * Converts a string from a stored document to a value of this type. Codecs whose {@code T} is not
+   * {@code String} override it.
+   */
   default Object fromStoredText(String text) {
     return text;
   }

@@ -18,10 +18,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The versions that a region has of a multi-master row.
+ * A summary of the versions that a region has of a multi-master row. Regions compare these
+ * summaries to find copies that have diverged.
  *
  * @param hashes a hash of each version's record
- * @param replaced what the writers of these versions had seen
+ * @param replaced what the writers of these versions had seen, and so have replaced
  * @param isLastWriteWins whether a version also replaces all older ones
  */
 public record SiblingSummary(
@@ -65,7 +66,8 @@ public record SiblingSummary(
    */
   Optional<Kind> difference(SiblingSummary copy, CausalContext frontiers) {
     if (copy.isEmpty() && !hashes.keySet().stream().allMatch(frontiers::covers)) {
-      // The copy has no row, and some versions are still on their way to it.
+      // The copy has no row, and some versions are still on their way to it. Those that had arrived
+      // may have been deletions whose tombstones the copy has removed since.
       return Optional.empty(); // The versions that had arrived may be forgotten deletions.
     }
     boolean isLacking = false;

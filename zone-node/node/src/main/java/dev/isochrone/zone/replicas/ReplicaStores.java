@@ -40,7 +40,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Opens the stores of a node's replicas. */
+/**
+ * Opens the stores of a node's replicas.
+ *
+ * <p>A replica that is far behind fetches a <b>state</b> from another one: the whole content of a
+ * store, like a snapshot in Raft. The state stays on the disk until it is installed.
+ */
 public final class ReplicaStores {
   private final NodeParts context;
   private final TableWindows windows;
@@ -82,7 +87,10 @@ public final class ReplicaStores {
     return openStore(partition, replicaDirectory);
   }
 
-  /** Encrypts all stores, histories and logs with the primary key. No replica may be open. */
+  /**
+   * Encrypts all stores, histories and logs again, with the keyring's key for new data. No replica
+   * may be open.
+   */
   public void rewrite() throws IOException {
     DataKey key = keys().primary().orElseThrow();
     for (int partition : context.data().partitions()) {
@@ -106,7 +114,10 @@ public final class ReplicaStores {
     }
   }
 
-  /** Whether stores get runs. A node that starts knows the format level from its disk. */
+  /**
+   * Whether the format level lets stores keep their rows in runs. A node that starts knows the
+   * format level from its disk.
+   */
   public boolean mayHaveRuns() {
     return FormatFeature.RUNS.isOn(context.data().formatLevel());
   }
@@ -193,6 +204,10 @@ public final class ReplicaStores {
     }
   }
 
+  /**
+   * Whether each partition of this region has several replicas, so that another node can replace a
+   * damaged checkpoint.
+   */
   private boolean hasOtherReplicas() {
     RegionEntry region =
         context.directory().get().region(context.config().region()).orElse(context.region());

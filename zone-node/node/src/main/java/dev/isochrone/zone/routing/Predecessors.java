@@ -15,7 +15,11 @@ import java.util.Optional;
  */
 public record Predecessors(Directory directory, TableSpec successor) {
 
-  /** The table that had the rows at a moment. It is the successor if no other may be read. */
+  /**
+   * Returns the table that had the rows at a moment; an empty moment is the present. A table has
+   * the rows from the time of its load until it is dropped. The result is the successor if no other
+   * table may be read.
+   */
   public TableSpec at(Optional<HlcTimestamp> moment) {
     if (moment.isEmpty() || !successor.load().loadedAt().isAfter(moment.get())) {
       return successor;
@@ -51,8 +55,8 @@ public record Predecessors(Directory directory, TableSpec successor) {
 
   /**
    * Whether the successor is an internal table such as an index, or a materialized view. Their
-   * predecessors are never readable, because they may have values of erased rows without being
-   * marked for it.
+   * predecessors are never readable, because they may still have values from erased rows although
+   * their {@code hasErasedRows} is not set.
    */
   private boolean isDerived() {
     return successor.attributes().links().isInternal()

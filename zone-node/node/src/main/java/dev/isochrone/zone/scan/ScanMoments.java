@@ -14,8 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Gives a scan of the past its moment, and tells whether a replica can serve it. Resume tokens
- * carry the moment to the next partition, stream and node. Thread-safe; never blocks.
+ * Gives a scan of the past its <b>moment</b>, the time as of which it reads, and tells whether a
+ * replica can serve it. A replica can serve a <b>span</b> of moments, from the floor of its history
+ * to its safe time. Resume tokens carry the moment to the next partition, stream and node.
+ * Thread-safe; never blocks.
  */
 record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
 
@@ -72,9 +74,11 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
   }
 
   /**
-   * Refuses a moment that the replica can't serve. Each replica has its own history, so the refusal
-   * names the home region or the leader if this replica is not that. A strong scan of the present
-   * needs history too while a patch is hidden.
+   * Refuses a moment that the replica can't serve. Each replica has its own history, so if this
+   * replica is not in the home region or not the leader, the refusal sends the caller there.
+   *
+   * <p>A strong scan of the present can need history too. While a staged commit writes its patch,
+   * the scan must not see that patch, and so reads the former versions of the patched rows.
    */
   Optional<Refusal> check(LocatedScan scan, PartitionReplica replica) {
     if (new Visibility(scan.table()).hiddenFrom(scan.level()).isPresent()) {

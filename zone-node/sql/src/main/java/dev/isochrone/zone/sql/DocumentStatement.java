@@ -116,6 +116,7 @@ final class DocumentStatement {
                 /* isReadCommitted= */ true));
   }
 
+  /** The document that a put of this row would store. */
   Document complete(TableSpec table, Key key, Document row) {
     return writer.complete(table, key, row);
   }
@@ -154,7 +155,10 @@ final class DocumentStatement {
         });
   }
 
-  /** See {@link DefinedWrites#expire}. It commits. */
+  /**
+   * Deletes expired rows that still have these versions, and commits; see {@link
+   * DefinedWrites#expire}. It skips locked rows, and rows whose deletion a foreign key forbids.
+   */
   DefinedWrites.Expired expire(TableSpec table, Map<Key, Version> versions) {
     var tableLock = new NamedLock(LockName.ofTable(table.id()), LockMode.ROW_EXCLUSIVE);
     if (!locks.lockForTransaction(tableLock, /* waits= */ false)) {
@@ -201,7 +205,8 @@ final class DocumentStatement {
 
   /**
    * Puts or deletes a row. A deletion gives even an absent row a new version, as in tables that SQL
-   * does not define.
+   * does not define. So it is also written directly, unless {@code writer.delete} reports that a
+   * trigger keeps the row.
    */
   private void writeRow(TableSpec table, Key key, Optional<Document> document) {
     admitReplicas(table, key, document.isPresent() ? Action.WRITE : Action.DELETE);

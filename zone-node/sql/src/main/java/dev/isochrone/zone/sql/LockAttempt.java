@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * bids again when its way is free.
  */
 final class LockAttempt {
-  /** How long a bid waits for the outcome of later ones. */
+  /** How long a bid waits for the outcome of later bids for the same lock. */
   private static final Duration BID_PATIENCE = Duration.ofSeconds(1);
 
   private static final Duration QUEUE_PATIENCE = Duration.ofMillis(200);
@@ -62,11 +62,15 @@ final class LockAttempt {
     this.since = claims.nextTime();
     this.timeout = timeout;
     this.startNanos = waiter.ticker().nanos();
-    // A short timeout must not refuse a free lock for the distance of its keepers.
+    // The first bid gets at least `BID_PATIENCE`. Otherwise a short timeout would refuse a free
+    // lock only because its keepers are far away.
     limitTo(Comparators.max(timeout, BID_PATIENCE));
   }
 
-  /** Takes the lock if it is free. */
+  /**
+   * Takes the lock if it is free, and returns whether it has. The keepers' answers count only for a
+   * limited time, their lease, so it asks again if that has run out already.
+   */
   boolean bid() {
     Claims.Round round;
     do {
@@ -78,7 +82,11 @@ final class LockAttempt {
     return round.vote().isFree();
   }
 
-  /** Waits in the queue until a bid succeeds. */
+  /**
+   * Waits in the queue until a bid succeeds.
+   *
+   * @param ofTransaction gives the search for deadlocks, to which each turn reports the blockers
+   */
   void await(Supplier<Waits> ofTransaction) {
     limitTo(timeout);
     while (!ask(new Claim.Request(mode, since, /* isBid= */ false), QUEUE_PATIENCE).vote().isFree()

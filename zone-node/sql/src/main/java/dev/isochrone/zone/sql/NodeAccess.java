@@ -23,7 +23,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The users and grants of the cluster, as SQL uses them for one caller. Its changes block. */
+/**
+ * The users and grants of the cluster, as SQL uses them for one caller. Its changes block.
+ *
+ * <p>SQL has its own privileges beside the cluster's grants. To <b>vouch</b> for a table lets this
+ * connection use it without a grant, so that only the SQL engine checks who may do what.
+ *
+ * <p>Checks and audit events name a call of gRPC, such as {@code Data/Put}, so this class gives
+ * SQL's actions the names of similar calls. The {@code prepare} methods only check a change, and
+ * return a {@code Runnable} that makes it.
+ */
 record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
     implements StoreAccess {
   private Caller own() {
@@ -76,6 +85,8 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
           case UNKNOWN -> RefusalCode.OUTCOME_UNKNOWN.name();
         };
     AuditEvent event = own().event("Sql/Command", Demand.KNOWN_CALLER.withDetail(detail), result);
+    // Only the start of a command must be recorded: if the log does not take the event at once,
+    // this waits, and fails if it is not stored. Nothing waits for the later states.
     if (state == CommandState.REFUSED) {
       schema.audit().appendRefusal(event);
     } else if (state != CommandState.STARTED) {

@@ -23,7 +23,12 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Finishes the staged commits that are decided, but whose gateways have fallen silent. Their
  * patches are complete in hidden tables, so another node can apply them. Each node that may hold a
- * commit's rows offers to take it over, and the controllers accept one. Thread-safe; never blocks.
+ * commit's rows offers to take it over, and the controllers accept one. They accept none while they
+ * still hear from the commit, so this class offers to take over every decided commit. Thread-safe;
+ * never blocks.
+ *
+ * <p>A table is <b>sealed</b> in the last step of its commit, after the patch was applied and
+ * before the commit publishes.
  */
 public final class PatchRecovery implements AutoCloseable {
   private static final int THREADS_MAX = 4;
@@ -32,6 +37,7 @@ public final class PatchRecovery implements AutoCloseable {
   private final StoreContext context;
   private final DirectoryChanges changes;
   private final ExecutorService threads;
+  /** The ids of the commits for which a task is waiting or running on this node. */
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 
   public PatchRecovery(StoreContext context, DirectoryChanges changes) {
@@ -42,8 +48,9 @@ public final class PatchRecovery implements AutoCloseable {
   }
 
   /**
-   * Refuses patches whose domains overlap only in part. The loss of the common regions would leave
-   * all rows, but no node that may apply them.
+   * Refuses a commit that patches tables whose residency domains overlap only in part. One node
+   * must be able to apply all its patches. If the regions that both domains share were lost, all
+   * rows would still exist, but no such node.
    */
   static void checkPossible(StoreContext context, List<TableSpec> patched) {
     Directory directory = context.directory();
@@ -114,8 +121,9 @@ public final class PatchRecovery implements AutoCloseable {
 
   /**
    * Whether this node may read a patch. All rows of a patch are in the residency domain of its
-   * gateway. If the gateway's region was removed, finding any of the rows from here shows that the
-   * domain is this one.
+   * gateway. If the gateway's region was removed, the directory no longer tells that domain. For a
+   * table with residency by home, finding any of the patch's rows from here then shows that it is
+   * this node's domain.
    */
   private boolean canRead(PatchTable patch, Waiter waiter) {
     Directory directory = context.directory();

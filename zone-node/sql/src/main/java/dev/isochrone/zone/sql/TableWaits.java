@@ -25,6 +25,12 @@ import java.util.function.Supplier;
  * Lets one connection wait for the tables that loads and staged commits have closed. The id of a
  * commit names its connection, so these waits take part in the search for deadlocks. Not
  * thread-safe.
+ *
+ * <p>Some staged commits let their tables <b>stay open</b>: such a table counts as closed, but
+ * other transactions may write it until it is <b>sealed</b>, just before the commit publishes.
+ *
+ * <p>This class also remembers the fence of the connection's own commit, so that the connection can
+ * read the tables that it has closed as of a time after all writes to them.
  */
 final class TableWaits {
   private static final Duration POLL = Duration.ofMillis(10);
@@ -51,6 +57,10 @@ final class TableWaits {
     timeout = time;
   }
 
+  /**
+   * Returns an id for a staged commit: this connection's id, which {@code ownerOf} reads back, and
+   * a random number.
+   */
   String newCommitId() {
     Bytes id =
         locks.id().write(new ByteWriter()).u64(context.node().random().getAsLong()).toBytes();
@@ -107,7 +117,9 @@ final class TableWaits {
   }
 
   /**
-   * Waits before a lock or write, while the statement can still run again with a new definition.
+   * Waits before a lock or write until the table is open. After a wait, it fails with 40001 if the
+   * table's definition has changed. It waits this early because the statement can then still run
+   * again with the new definition.
    */
   void awaitOpen(TableSpec table, Waiter waiter) {
     if (awaitIfClosed(table, waiter)) {
@@ -185,6 +197,10 @@ final class TableWaits {
     return outcome;
   }
 
+  /**
+   * Polls until no obstacles are left. Now and then it also reports the connections that it waits
+   * for to the search for deadlocks.
+   */
   private void await(Supplier<List<TableSpec>> obstacles, Waiter waiter) {
     if (obstacles.get().isEmpty()) {
       return;

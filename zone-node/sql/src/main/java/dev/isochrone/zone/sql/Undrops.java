@@ -25,13 +25,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the undrops of SQL's objects through the engine. Thread-safe; never blocks. */
+/**
+ * Brings back dropped tables and columns of SQL, and deleted rows, through the SQL engine. The
+ * controllers can't do that, because they can't read SQL's definitions. Each call returns notes for
+ * the user. Thread-safe; never blocks.
+ */
 public final class Undrops implements DefinedUndrops, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Undrops.class);
   private static final int THREADS_MAX = 8;
   private static final int WAITING_MAX = 64;
 
-  /** The answer waits this long for the validation of foreign keys, which then goes on. */
+  /**
+   * The foreign keys of an undropped table are validated after it is back. The answer waits this
+   * long for that validation, which otherwise continues in the background.
+   */
   private static final long VALIDATION_WAIT_SECONDS = 3;
 
   private static final String UNFINISHED =
@@ -86,6 +93,10 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
     return DefinedTables.on(pool, () -> Undrop.gatherRows(backfill, tableId));
   }
 
+  /**
+   * A {@code Backfill} writes any number of rows in small transactions. This one runs in the
+   * default database.
+   */
   private Backfill backfill(Store store) {
     return new Backfill(engine.library(), store, transaction -> engine.context(store, transaction));
   }

@@ -6,9 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The invocations and responses of all calls that are not placed yet, in time order. A call is
- * <em>placed</em> when the {@link Search} has appended it to the sequential order that it is
- * trying.
+ * The invocations and responses of all calls that are not placed yet, in time order. It serves the
+ * check for linearizability, which searches for a sequential order of the clients' calls. A call is
+ * <em>placed</em> when the {@link Search} has appended it to the order that it is trying. A call
+ * whose outcome is unknown has no response.
  *
  * <p>The events form a circular linked list in arrays, which can remove a call and put it back in
  * constant time (Lowe's <i>lift</i> and <i>unlift</i>). An invocation comes before a response of
@@ -78,7 +79,8 @@ final class CallTimeline {
 
   /**
    * Returns the unplaced calls that were invoked before the first remaining response, in order of
-   * invocation. If there is no response left, returns all unplaced calls.
+   * invocation. Only these can be placed next. If there is no response left, returns all unplaced
+   * calls.
    */
   int[] unplacedBeforeFirstResponse() {
     int[] unplaced = new int[8];

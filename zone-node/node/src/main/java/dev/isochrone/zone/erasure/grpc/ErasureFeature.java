@@ -45,9 +45,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * {@code isochrone.v1.Erasure/Erase}: erases one slice of the rows with a prefix. Other nodes make
- * the same call as a <b>step</b> of a larger erasure, which also covers related rows. Only a step
- * may erase in a table that has indexes, foreign keys or views.
+ * {@code isochrone.v1.Erasure/Erase}: erases one <b>slice</b> of the rows with a key prefix. A
+ * slice is a bounded number of rows of one partition, and the answer has the token for the next
+ * one. Other nodes make the same call as a <b>step</b> of a larger erasure, which also covers
+ * related rows. Only a step may erase in a table that has indexes, foreign keys or views.
  */
 public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFeature {
   @Override
@@ -107,8 +108,9 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         resumeToken(request.getResumeToken(), table.id(), ScanRange.of(prefix));
     TimeLimit deadline = CallDeadlines.of(node.ticker());
     // Relatives are the tables that stem from the same original table, for example through
-    // restores. Dropped relatives may still have the erased rows, so they are marked first. Other
-    // copies that are in use are spared, and so are their predecessors.
+    // restores; each restored table is called a copy. Dropped relatives may still have the erased
+    // rows, so they are marked first. Other copies that are in use are spared, and so are the
+    // dropped tables that they have replaced.
     List<TableSpec> relatives =
         Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
     List<Long> spared = Ancestry.sparedBy(table, relatives);

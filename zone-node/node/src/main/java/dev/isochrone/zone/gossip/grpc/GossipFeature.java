@@ -36,7 +36,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node's {@link FailureDetector} over the ports for servers. Thread-safe; never blocks. */
+/**
+ * Runs a node's {@link FailureDetector} over the ports for servers. Thread-safe; never blocks.
+ *
+ * <p>Nodes probe each other to find out which of them have probably failed, and those become
+ * <b>suspected</b>. A probe goes to the node {@code to}, and asks whether its {@code target} is
+ * alive. In a direct probe both are the same node. Otherwise {@code to} is a helper, which probes
+ * the target before it answers. Probes and answers also carry <b>rumours</b>, which say that a node
+ * is suspected, or refute that with a higher incarnation number.
+ */
 public final class GossipFeature implements NodeFeature {
   private static final Logger LOG = LoggerFactory.getLogger(GossipFeature.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -63,7 +71,10 @@ public final class GossipFeature implements NodeFeature {
     return suspected;
   }
 
-  /** The nodes of this region that have answered this one directly since the last call. */
+  /**
+   * The nodes of this region that have answered this one directly since the last call. The node
+   * names them in its reports to the controllers.
+   */
   public Set<NodeId> takeAnswering() {
     Set<NodeId> taken = Set.copyOf(answering);
     answering.removeAll(taken);
@@ -103,6 +114,10 @@ public final class GossipFeature implements NodeFeature {
     return probes;
   }
 
+  /**
+   * Answers a probe. If this node is asked as a helper, it first probes the target, and refuses
+   * unless the target answers.
+   */
   private CompletableFuture<Outcome<List<Rumour>>> onProbe(ProbeRequest request)
       throws RefusedException {
     if (!request.getClusterId().equals(node.cluster().hex())
@@ -148,6 +163,8 @@ public final class GossipFeature implements NodeFeature {
 
                 @Override
                 public void onFailure(StatusRuntimeException failure, SendState sendState) {
+                  // A node whose release has no gossip answers UNIMPLEMENTED. That shows that this
+                  // node is alive, but says nothing about another target.
                   boolean isOfOlderRelease =
                       GrpcRefusals.isUnimplemented(failure) && probe.to().equals(probe.target());
                   if (isOfOlderRelease) {

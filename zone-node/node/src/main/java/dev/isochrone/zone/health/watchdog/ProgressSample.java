@@ -3,12 +3,14 @@ package dev.isochrone.zone.health.watchdog;
 import dev.isochrone.consensus.MemberStatus;
 
 /**
- * The progress of a replica at one moment.
+ * The progress of a replica at one moment. The node's watchdog compares such samples over time, to
+ * find a replica that has work but does not advance.
  *
+ * @param memberStatus the replica's status in its Raft group
  * @param isServing whether it accepts proposals: it leads and has applied the first entry of its
- *     term
+ * term
  * @param isProposing whether there are proposals without a result
- * @param isFlushing whether apply may be waiting for a flush that is not overdue yet
+ * @param isFlushing whether apply may be waiting for a flush of the store that is not overdue yet
  * @param stepsInEntries grows while apply advances within a long entry
  */
 public record ProgressSample(

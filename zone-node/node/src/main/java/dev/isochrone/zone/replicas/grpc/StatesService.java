@@ -27,9 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code isochrone.internal.v1.States}: sends a replica's complete state to a replica that needs
- * log entries which were purged. Each call has its own thread, but one state is sent at a time,
- * because that reads the whole store. The others wait for their turn.
+ * {@code isochrone.internal.v1.States}: sends a replica's complete state, the whole content of its
+ * store, to a replica that needs log entries which were purged. Each call has its own thread, but
+ * one state is sent at a time, because that reads the whole store. The others wait for their turn.
+ *
+ * <p>A state travels in <b>pieces</b>. The request names the pieces that the receiver holds
+ * already, and for those only the ids are sent.
  */
 public final class StatesService extends StatesGrpc.StatesImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(StatesService.class);
@@ -91,7 +94,8 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
       request.getHeldPieceList().forEach(id -> held.add(Bytes.wrap(id.toByteArray())));
       replica.send(held, sender);
       if (members.findReplica(request.getSubject()) instanceof Outcome.Refused<?>) {
-        // The state's position may be one of the partition's next log.
+        // The partition has changed to another Raft log during the transfer. The position that was
+        // sent may belong to that log, and not to the one that the receiver has asked about.
         throw new IOException("the partition has left the log of the request");
       }
       sender.observer.onCompleted();

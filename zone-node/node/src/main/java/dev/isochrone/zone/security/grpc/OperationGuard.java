@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Checks the operations of a client's stream, each like the call of the same name. Not thread-safe.
+ * Checks the permissions on a stream that carries many operations of one client. Each operation is
+ * checked like the separate gRPC call of the same name, such as {@code Data/Get}. Not thread-safe.
  */
 public record OperationGuard(Caller caller, Supplier<Directory> directory) {
-  /** Takes the new token of a message, if it has one. */
+  /** Replaces the caller's login token, if the message carries a new one. */
   public void onMessage(Operations message) {
     if (message.hasToken()) {
       caller.replaceToken(message.getToken());

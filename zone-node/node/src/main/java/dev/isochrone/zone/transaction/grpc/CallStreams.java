@@ -44,6 +44,10 @@ final class CallStreams {
   }
 
   private final Handler handler;
+  /**
+   * Collects the answers that a thread produces in one unit of work, such as applying a log entry,
+   * and runs their deferred {@code flush} once at its end.
+   */
   private final ResponseBatch batch;
   private final Ticker ticker;
   private final Set<Inbound> streams = ConcurrentHashMap.newKeySet();
@@ -110,9 +114,11 @@ final class CallStreams {
    */
   private final class Inbound implements StreamObserver<Operations> {
     private final ServerCallStreamObserver<OperationAnswers> caller;
+    /** One object for all answers, because the batch runs equal tasks only once. */
     private final Runnable flush = this::flush;
     private final OperationAnswers.Builder unsent = OperationAnswers.newBuilder();
     private int unsentBytes;
+    /** The calls that were received, and have no answer yet. */
     private int unanswered;
     /** Whether the next message has yet to be requested from the caller. */
     private boolean isPaused;
@@ -170,6 +176,7 @@ final class CallStreams {
       unsentBytes = 0;
     }
 
+    /** Requests the next message, if that is due and the caller is reading its answers. */
     void resume() {
       synchronized (this) {
         if (!isPaused || !caller.isReady()) {

@@ -36,8 +36,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Serves the steps of an erasure that follow its transaction: finding and erasing the rows that
- * were already deleted, whose content is still in history. Only servers call them.
+ * Serves the steps of an erasure that follow its transaction. That transaction finds only live
+ * rows. These steps find and erase the rows that were deleted earlier, whose content is still in
+ * history. Only servers make these calls.
  */
 public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements NodeFeature {
   @Override

@@ -53,9 +53,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the statements of one stream, each with the permission and the audit record of the same
- * request outside a transaction. Runs one request at a time, and never blocks. Any thread may call
- * {@link #rollBack}.
+ * Executes the statements that a client sends on a gRPC stream of transactions. They are not SQL,
+ * but operations such as begin, get, put and commit. The stream has one transaction at a time. Each
+ * statement needs the permission, and gets the audit record, of the same request outside a
+ * transaction.
+ *
+ * <p>Runs one request at a time, and never blocks. Any thread may call {@link #rollBack}.
  */
 final class StatementRunner {
   private static final int STATEMENTS_MAX = 4_096;
@@ -73,7 +76,12 @@ final class StatementRunner {
   private final NodeParts node;
   private final Gateway gateway;
   private final Coordinator coordinator;
+  /**
+   * Runs writes and lookups in the tables that SQL defines, so that their constraints and indexes
+   * hold.
+   */
   private final DefinedStatements defined;
+  /** Decides whether a request sees the columns of SQL or the stored fields, and converts rows. */
   private final RowViews views;
   private final Caller caller;
 

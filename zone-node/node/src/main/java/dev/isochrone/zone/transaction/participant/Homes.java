@@ -27,8 +27,10 @@ import java.util.Optional;
 
 /**
  * Decides whether a leader of this node may serve rows and ranges as their home. The {@code admit}
- * methods refuse a call if this region is not the home, or if the leader may lack the newest
- * versions, for example during a move or split. Thread-safe.
+ * methods refuse a transaction's call if this region is not the home, or if the leader may lack the
+ * newest versions, for example during a move or split. The refusal {@code OTHER_DIRECTORY} says
+ * that two servers don't agree yet on a table, a home or a partition, so the caller tries again
+ * shortly. Thread-safe.
  */
 public record Homes(LocalNode self, Gateway gateway) {
   public Routes routes() {
@@ -55,7 +57,8 @@ public record Homes(LocalNode self, Gateway gateway) {
 
   /**
    * Refuses the rows of a command unless the leader has their newest versions, and the command was
-   * routed to their present home epoch. Written tables must also be open to transactions.
+   * routed to their present home epoch. Written tables must also be open to transactions. A
+   * mutation that {@code isCheck} writes nothing, and only tests its row.
    */
   public void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
     for (Mutation mutation : mutations) {

@@ -8,10 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The partitions, all of one log, whose acknowledged writes the time of a reply covers.
+ * The part of a reply to a transaction's read that says for which partitions the reply's time is
+ * late enough: a snapshot at that time has all their acknowledged writes. One confirmation that a
+ * node still leads a Raft log holds for all partitions that share this log, so a reply can name
+ * several.
  *
  * @param slots the slots that these partitions served, even if the directory's layout differs; none
- * without {@code LOCK_MODES}
+ * below the format level of {@code LOCK_MODES}
  */
 public record Confirmed(List<Integer> partitions, List<SlotRange> slots) {
   public static final Confirmed NONE = new Confirmed(List.of(), List.of());

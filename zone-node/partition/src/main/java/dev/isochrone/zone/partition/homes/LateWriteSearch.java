@@ -51,8 +51,11 @@ public final class LateWriteSearch {
    * One pass over another region's rows. A merge or a move gives a new task, because it brings rows
    * that the earlier pass has not seen.
    *
+   * @param asked the region whose rows the pass reads
    * @param failedAt the home version of the failover
-   * @param tables the former homes of this region's rows, by the id of their table
+   * @param own this partition, whose slots the pass covers
+   * @param tables by the id of a table, the former homes of this region's rows. Each has the last
+   * home version at which it lost some of these rows
    */
   private record Task(
       Region asked,
@@ -184,7 +187,11 @@ public final class LateWriteSearch {
           : FutureOutcomes.then(CompletableFuture.completedFuture(copiesOf(page)), this::correct);
     }
 
-    /** Filters again, because 0.3.0 sends more than was asked for. */
+    /**
+     * Returns the page's rows that may be late writes: those of the inherited tables that are newer
+     * than {@code receivedUpTo}. It filters again, because a node of release 0.3.0 sends more than
+     * was asked for.
+     */
     private Outcome<List<KeyedRow>> copiesOf(RestorePage page) {
       HlcTimestamp since = receivedUpTo();
       List<KeyedRow> copies = new ArrayList<>();
@@ -204,6 +211,7 @@ public final class LateWriteSearch {
       }
     }
 
+    /** Proposes one correction after another, until none of these copies needs one. */
     private CompletableFuture<Outcome<ApplyResult.Acknowledged>> correct(List<KeyedRow> copies) {
       if (copies.isEmpty()) {
         return FutureOutcomes.done(ApplyResult.Acknowledged.NOTED);

@@ -27,13 +27,19 @@ public final class PeerCopier {
   /** Says which regions send rows that have changed their home. */
   @FunctionalInterface
   public interface Owners {
-    /** The region that answers for a version: {@link dev.isochrone.placement.Succession#owner}. */
+    /**
+     * The region that is responsible for sending a version ({@link
+     * dev.isochrone.placement.Succession#owner}). That is its writer. If the writer was removed, or
+     * a relocation has taken the row from it, it is the row's home. Empty if the directory does not
+     * know the writer or the table.
+     */
     Optional<Origin> of(StoredKey key, Origin writer);
 
     /**
      * Whether a region sends a peer a moved row although another region wrote this version. It must
-     * if it may have written an earlier one, or has inherited this one from a removed region: the
-     * present home may be a new region that still lacks the row.
+     * if it may have written an earlier version, or has inherited this one from a removed region:
+     * the present home may be a new region that still lacks the row. By default it sends every row
+     * whose home has changed, which a home epoch from {@code HomeVersions.FIRST} on shows.
      */
     default boolean sendsMoved(Origin sender, Peer peer, StoredKey key, Version version) {
       return version.homeEpoch() >= HomeVersions.FIRST;
@@ -71,8 +77,9 @@ public final class PeerCopier {
   }
 
   /**
-   * Whether a row may have to be sent. Apply decides again which versions are sent; this test only
-   * keeps most other keys out of the log.
+   * Whether a row may have to be sent: a multi-master row, whose rule has a policy, a row that
+   * {@code isOwn}, or a row with conflict records. Apply decides again which versions are sent;
+   * this test only keeps most other keys out of the log.
    */
   private boolean isSent(PartitionMetadata metadata, KeyedRow row) {
     int table = row.key().tableId();
@@ -93,8 +100,9 @@ public final class PeerCopier {
   }
 
   /**
-   * Whether this region sends a row with a home. It does if it answers for the row's version, if
-   * the region that does is departing, or if the row may have moved and {@code sendsMoved} says so.
+   * Whether this region sends a row with a home. It does if it is responsible for the row's
+   * version, if the responsible region is leaving the cluster, or if the row may have moved and
+   * {@code sendsMoved} says so.
    */
   private boolean isOwn(PartitionMetadata metadata, ActiveRule rule, KeyedRow row) {
     Origin self = metadata.identity().orElseThrow().self().origin();

@@ -4,8 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Says whether a replica needs its periodic work, so that a node with many idle partitions does not
- * poll them all. An idle replica also wakes by itself, so a missing {@link #wake} delays work but
- * never stops it. Thread-safe.
+ * poll them all. A replica is idle after {@code AWAKE_TICKS} ticks without a {@link #wake}. It also
+ * wakes by itself every {@code CYCLE_TICKS} ticks, so a missing call delays work but never stops
+ * it. Thread-safe.
  */
 final class Activity {
   /** Two seconds, in which each of the node's polling threads sees the replica several times. */

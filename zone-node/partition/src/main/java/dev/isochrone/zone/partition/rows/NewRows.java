@@ -101,6 +101,11 @@ record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
     return Optional.of(rows);
   }
 
+  /**
+   * Whether these ascending keys are new rows of this partition, in a table that has homes, and so
+   * no conflict policy. The table must not be detached, as a dropped one is before its rows are
+   * cleared.
+   */
   private boolean isBlock(List<StoredKey> keys) {
     return rules
             .forRow(keys.get(0))

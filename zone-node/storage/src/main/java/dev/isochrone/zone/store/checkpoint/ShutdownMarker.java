@@ -8,10 +8,12 @@ import dev.isochrone.model.bytes.FormatException.Problem;
 import java.util.Arrays;
 
 /**
- * Records whether the store was closed cleanly and under which kernel boot. Without a valid marker,
- * the next start does not trust the engine's files.
+ * A file that tells the next start whether a store's files are complete. They are if the store was
+ * closed cleanly. They also are after a crash of the process alone, because the running kernel
+ * still has the writes that were not synced; an unchanged boot id shows that case. Without a valid
+ * marker, the next start does not trust the engine's files.
  *
- * @param bootId the kernel boot under which it was written
+ * @param bootId identifies the run of the kernel under which the marker was written
  */
 record ShutdownMarker(State state, String bootId) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("mark", 1);

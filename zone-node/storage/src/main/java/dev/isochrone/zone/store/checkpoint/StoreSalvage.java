@@ -25,7 +25,11 @@ public final class StoreSalvage {
 
   private final ReplicaFiles replica;
   private final BootId boot;
+  /** The store's metadata as it is stored, with the row counts from before the damage. */
   private final PartitionMetadata before;
+  /**
+   * The same metadata, with the digest and the counts of only those rows that are still readable.
+   */
   private final PartitionMetadata after;
 
   private StoreSalvage(ReplicaFiles replica, BootId boot, KvSnapshot content) {
@@ -82,7 +86,10 @@ public final class StoreSalvage {
     return lost;
   }
 
-  /** The next start applies the log after this time again, without the lost rows. */
+  /**
+   * The last time that the store has applied. The next start applies the later entries of the log
+   * again, to a store that lacks the lost rows.
+   */
   public HlcTimestamp replaysAfter() {
     return before.time().last();
   }

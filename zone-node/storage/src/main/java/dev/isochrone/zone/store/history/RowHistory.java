@@ -40,11 +40,17 @@ import java.util.stream.Stream;
  * Reads the past of a replica's rows, from the newest versions in the store and the older ones in
  * the {@link HistoryLog}.
  *
+ * <p>History is an undo log. Each <b>entry</b> ({@link OldVersion}) says what a row was until a
+ * <b>greater</b> version replaced it. After puts at the times 10 and 20, the entries are "absent
+ * until 10" and "first value until 20", and the second one <b>covers</b> the time 15. An entry is
+ * <b>overtaken</b> if its version arrived after the greater one, as can happen when the row's home
+ * has moved.
+ *
  * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
- * If that is not the newest version, the read needs an entry ({@link OldVersion}) that covers the
- * time, and the time must not be before the table's {@link #floor}. Entries are in blocks within
- * segment files, and a read opens only the blocks whose {@link Span} and index fit. A multi-master
- * row is what this region's copy had at that time.
+ * If that is not the newest version, the read needs an entry that covers the time, and the time
+ * must not be before the table's {@link #floor}. Entries are in blocks within segment files, and a
+ * read opens only the blocks whose {@link Span} and index fit. A multi-master row is what this
+ * region's copy had at that time.
  *
  * <p>After a failover, history can have <b>late</b> versions: writes of the failed region that the
  * failover's cut has taken back. A read that would show such a version as of a time after the cut's
@@ -106,9 +112,9 @@ public final class RowHistory {
   }
 
   /**
-   * The row as a read sees it that has a second, earlier time for the patches of staged commits. If
-   * the version as of the read's time belongs to a later patch, it returns the row as of that
-   * earlier time.
+   * The row as of {@code time.at()}, unless that version belongs to a patch that is later than
+   * {@code time.patchesAt()}. Then it returns the row as of that second, earlier time. A staged
+   * commit writes its patch row by row, and this keeps a read from seeing only a part of the patch.
    */
   public Outcome<Optional<StoredRow>> asOf(
       StoredKey key, Optional<StoredRow> newest, ReadTime time) {

@@ -7,11 +7,14 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKeyRange;
 
 /**
- * A range of keys that has no live row, so that scans can skip it. {@link DeadRanges} keeps these.
+ * A range of keys that has no live row, so that scans can skip its tombstones. Without it, each
+ * poll of a queue table would read the tombstones of all finished jobs. {@link DeadRanges} keeps
+ * these ranges. It cuts a key out of its range when that key is written, and joins neighbours.
  *
  * @param entry the number of the log entry from which the range has no live row
- * @param tombstones a summary of the tombstones in the range. If the range was cut from a larger
- * one, the summary covers those of the larger one too
+ * @param tombstones a summary of the tombstones in the range, such as the time from which all their
+ * rows are deleted. If the range was cut from a larger one, the summary covers those of the larger
+ * one too
  * @param period when the newest part was learned, in the periods of 100 ms that {@link DeadRanges}
  * counts
  */
@@ -57,7 +60,10 @@ record DeadRange(
         Comparators.min(one.from(), other.from()), Comparators.max(one.to(), other.to()));
   }
 
-  /** Whether a snapshot at this entry has no row here as of this time. */
+  /**
+   * Whether a reader may skip the range: its snapshot of the store has this range's entry, and all
+   * the deletions have happened by the time {@code at}, as of which it reads.
+   */
   boolean holdsAt(long snapshotEntry, HlcTimestamp at) {
     return entry <= snapshotEntry && !tombstones.latest().isAfter(at);
   }

@@ -11,13 +11,23 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Writes the file of a {@link Run}. Not thread-safe. */
+/**
+ * Writes the file of a {@link Run}. Not thread-safe.
+ *
+ * <p>Entries go into data blocks. A <b>section</b> is some data blocks, followed by an <b>index</b>
+ * of these blocks and a Bloom filter of their keys. The <b>root</b> at the file's end lists the
+ * sections. An entry of an index or of the root has the last key of its block or section, and says
+ * where to find it.
+ */
 final class RunWriter implements AutoCloseable {
   // A section ends at either limit, so its index and its filter are about as large as a block.
   private static final int SECTION_BLOCKS_MAX = 128;
   private static final int SECTION_KEYS_MAX = 4_096;
 
-  /** After a block that does not shrink, so many are stored without an attempt. */
+  /**
+   * After a block that compression does not shrink, so many further blocks are stored without an
+   * attempt to compress them.
+   */
   private static final int BLOCKS_WITHOUT_ATTEMPT = 15;
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -27,6 +37,7 @@ final class RunWriter implements AutoCloseable {
   private final Block.Builder data = new Block.Builder();
   private final Block.Builder index = new Block.Builder();
   private final Block.Builder root = new Block.Builder();
+  /** The hashes of the present section's keys, for its Bloom filter. */
   private final long[] hashes = new long[SECTION_KEYS_MAX];
   private int sectionKeys;
   private Bytes lastKey = Bytes.EMPTY;

@@ -62,7 +62,10 @@ final class StatePieces {
     Bytes read() throws IOException;
   }
 
-  /** Consecutive entries of a family, and the key after them, if there is one. */
+  /**
+   * Consecutive entries of a family, and the key after them, if there is one. It is unrelated to
+   * the runs of a store.
+   */
   private record Run(Bytes content, int entries, Optional<Bytes> nextKey) {}
 
   StatePieces(KvSnapshot snapshot) {
