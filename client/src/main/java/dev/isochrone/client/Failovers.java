@@ -68,7 +68,10 @@ public final class Failovers {
   /** Shorter than the time that a node waits for a controller in a region that is gone. */
   private static final Duration ATTEMPT_MAX = Duration.ofMillis(2_500);
 
-  /** Most cuts end sooner, and each question about one is in the audit log. */
+  /**
+   * How often {@code awaitCut} asks the controllers what a cut waits for. Most cuts end sooner, and
+   * each question is in the audit log.
+   */
   private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(3);
 
   private final IsochroneClient client;
@@ -121,7 +124,8 @@ public final class Failovers {
       plan = send(request, nodes);
     }
     awaitHomes(nodes, plan.homeVersion());
-    // Rows that have left the region since the survey lose what their new homes lack.
+    // If the home version has risen by more than this failover, rows may have left the region since
+    // the survey. They lose what their new homes lack, so the preview is made again.
     boolean hasMoved =
         plan.homeVersion() > Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1);
     FailoverSurvey after = survey.with(client.directory());

@@ -8,10 +8,12 @@ import dev.isochrone.model.row.RowVersion;
 import java.util.Optional;
 
 /**
- * A version that a local write is about to create.
+ * A version of a multi-master row that a local write is about to create. Its final causal context,
+ * which names the versions that it replaces, is not decided yet.
  *
  * @param document the encoded document; empty if the write deletes the row
- * @param context the causal context that the writer sent; empty for a blind write
+ * @param context the causal context that the writer sent, which covers the versions that it had
+ * read; empty for a blind write
  */
 public record NewVersion(
     Stamp stamp,
@@ -24,7 +26,9 @@ public record NewVersion(
     return new NewVersion(stamp, other, writtenBy, Optional.of(seen), cause);
   }
 
-  /** The row version with this causal context. */
+  /**
+   * The row version with this causal context. Its home epoch is 0, as in all multi-master tables.
+   */
   RowVersion toRowVersion(CausalContext context) {
     return new RowVersion(
         new Version(0, stamp),

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 
 /**
- * Fetches a state from another member of the group. The node implements this, because this module
- * has no connections for it.
+ * Fetches a copy of the replicated state from another member of the Raft group, for a member that
+ * can't catch up from the log. The node implements this, because this module has no connections for
+ * it.
  */
 @FunctionalInterface
 public interface StateTransfer {

@@ -3,11 +3,12 @@ package dev.isochrone.replication;
 import dev.isochrone.model.ClusterId;
 
 /**
- * The receiving end of links.
+ * Describes this region as the receiving end of links.
  *
  * @param self this region in its current incarnation
- * @param creditsMax maximum number of batches of one stream that are proposed and not yet applied;
- *     1 to 1024
+ * @param levels the versions of the link protocol that this server supports
+ * @param creditsMax a sender needs one <b>credit</b> for each batch. This is the maximum number of
+ * batches of one stream that are proposed and not yet applied; 1 to 1024
  */
 public record LinkTarget(ClusterId cluster, Peer self, FeatureLevels levels, int creditsMax) {
   /**

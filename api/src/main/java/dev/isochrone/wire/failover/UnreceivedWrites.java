@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The answer to an {@link UnreceivedQuery}.
+ * The writes of a failed region's partition that its heirs have not received. The preview of a
+ * failover asks for them with an {@link UnreceivedQuery}, to show what would be lost.
  *
  * @param byTable by table id; without tables that have none
  * @param isComplete false if there may be more

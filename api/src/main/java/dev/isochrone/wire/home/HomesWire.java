@@ -35,7 +35,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts the messages of {@code isochrone.v1.Homes}, and those that nodes pass on. */
+/**
+ * Converts the messages of {@code isochrone.v1.Homes}, and those that nodes pass on to the
+ * controllers.
+ *
+ * <p>A move of homes concerns a <b>scope</b>: the rows with one partition key, with one value in
+ * the home column, or all that the table's rule gives to a region. An operator's request names the
+ * key or value. Before a node passes it on, {@code resolve} replaces them by <b>tokens</b>, keyed
+ * hashes, so that the directory contains no keys of rows.
+ */
 public final class HomesWire {
   private HomesWire() {}
 

@@ -6,8 +6,11 @@ import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 
 /**
- * A snapshot of the source that has exactly the commits before a position in the WAL. Only a new
- * replication slot gives such a pair, so the connection {@code exporter} holds a temporary one.
+ * A snapshot of the <b>source</b>, the PostgreSQL database that is migrated, that has exactly the
+ * commits before a position in its WAL. Only a new replication slot gives such a pair, so the
+ * connection {@code exporter} holds a temporary one.
+ *
+ * @param name the name by which other connections import the snapshot
  */
 record SourceSnapshot(Connection exporter, long position, String name) implements AutoCloseable {
   /** Waits for the transactions that are writing at the source. */
@@ -39,6 +42,8 @@ record SourceSnapshot(Connection exporter, long position, String name) implement
         reader,
         "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT '" + name + "'");
     Jdbc.execute(reader, "LOCK ONLY " + table.name() + " IN ACCESS SHARE MODE");
+    // The query reads the table's file number as of the snapshot, and the function returns the
+    // present one. A truncation or rewrite changes that number.
     return Jdbc.hasRows(
         reader,
         "SELECT 1 FROM pg_class WHERE oid = ? AND relfilenode = pg_relation_filenode(oid)",

@@ -18,7 +18,8 @@ public final class OutputValue {
   private OutputValue() {}
 
   /**
-   * Formats a value. Elements of a collection are separated by commas; nothing becomes a hyphen.
+   * Formats a value. Elements of a collection are separated by commas. An empty collection or
+   * {@code Optional} becomes a hyphen.
    */
   public static String text(Object value) {
     return text(value, TableName::toString);

@@ -117,7 +117,11 @@ final class FailoverCommand extends ClientCommand {
     err().flush();
   }
 
-  /** Returns the time of the cut of the region's open failover; empty if there is none yet. */
+  /**
+   * Returns the time of the cut of the region's open failover; empty if there is none yet. A cut
+   * belongs to that failover if both have the same home version. The time is {@code
+   * HlcTimestamp.MAX} if the heirs revert nothing, as with {@code --keep-all}.
+   */
   private static Optional<HlcTimestamp> findCut(HomeVersions versions, Region region) {
     return versions.cuts().stream()
         .filter(cut ->
@@ -139,7 +143,12 @@ final class FailoverCommand extends ClientCommand {
     }
   }
 
-  /** Returns the order with what the operator has confirmed: the heirs, and the isolation. */
+  /**
+   * Shows the preview, and asks the operator to type the region's name. Returns the order with what
+   * the operator has confirmed: the heirs, and without region leases also that no client reaches
+   * the region. Without a terminal, or if the region was failed over before, the order stays as it
+   * is.
+   */
   private static FailoverOrder ask(
       Failovers failovers, FailoverOrder order, @Nullable Console console)
       throws InputException, RefusedException, InterruptedException {

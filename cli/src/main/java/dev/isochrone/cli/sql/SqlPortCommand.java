@@ -108,6 +108,11 @@ public abstract class SqlPortCommand extends PrintingCommand {
     String.valueOf(message.getMessage()).lines().forEach(err()::println);
   }
 
+  /**
+   * The exit code for an SQLSTATE. After a broken connection (08006) and after 40003, the statement
+   * may have taken effect. Other failures of connections (08), rollbacks (40), lack of resources
+   * (53), cancels and shutdowns (57), and system errors (58) are worth a retry.
+   */
   private static ExitCode exitCode(String state) {
     return switch (state.substring(0, 2)) {
       case "08" -> state.equals("08006") ? ExitCode.UNKNOWN : ExitCode.LATER;

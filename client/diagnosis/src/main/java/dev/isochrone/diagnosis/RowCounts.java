@@ -72,6 +72,7 @@ public record RowCounts(
     return rows;
   }
 
+  /** Returns the table's rows that removed or failed-over regions wrote last, by these regions. */
   private SortedMap<Region, Long> inherited(TableName table) {
     return ofRemoved.getOrDefault(table, Collections.emptySortedMap());
   }

@@ -24,9 +24,13 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Keeps a follower from going back to a former list of members. If it were elected with that list,
- * it would undo committed changes. A <i>change</i> here is a log entry that names the members.
- * Ratis 3.3.1 keeps the changes in a map by index, beside the log, and that map forgets:
+ * it would undo committed changes.
  *
+ * <p>A <i>change</i> here is a log entry that names the members. A <i>state</i> is Raft's snapshot.
+ * Our states don't name the members, so the leader's request to install a state <i>announces</i>
+ * them.
+ *
+ * <p>Ratis 3.3.1 keeps the changes in a map by index, beside the log, and that map forgets:
  * <ul>
  * <li>the changes in a request that also replaces entries of a former leader;
  * <li>the changes that follow the entries of a repeated request;
@@ -37,7 +41,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <p>For the first two cases, the guard refills the map from the log after the append. For the
  * third, it moves the members to an index that no append can remove. For the fourth, it takes the
  * members out of the request. It also tells {@link AnnouncedMembers} when announced members are on
- * disk.
+ * disk, because the install waits for that.
  *
  * <p>Must run inside {@link GroupGate}, and needs a Ratis that appends on the request's thread
  * ({@link RatisSettings}). Thread-safe.

@@ -1,6 +1,10 @@
 package dev.isochrone.consensus.shared;
 
-/** Lets tasks that belong to one unit of work run together at its end. Thread-safe. */
+/**
+ * Lets tasks that belong to one unit of work run together at its end. For example, applying one log
+ * entry answers many writes. Each answer defers the sending, so that the answers leave in one
+ * message. Thread-safe.
+ */
 public interface Batching {
   /** Runs the work, then all tasks that it deferred. */
   void run(Runnable work);

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the changes that arrive at this node from other regions to the partitions of this region.
- * It runs a {@link RegionReceiver} for each link, which decides what to deliver: <i>parts</i> for
- * the partitions that have rows in a batch, and an {@link Advance} that moves the cursors of all
- * other partitions.
+ * It runs a {@link RegionReceiver} for each link, which decides what to deliver. Each partition
+ * that has rows in a batch gets them as a <i>part</i>. All other partitions must still learn that
+ * the batch has passed, and one {@link Advance} moves their cursors.
  *
  * <p>Parts are delivered at once. The advances of all links of one origin are joined into one
  * delivery. Such a delivery reaches every partition, so the next one waits for its answer, and for
@@ -54,7 +54,7 @@ public final class RegionInbox {
       Outcome.refused(
           Refusal.of(RefusalCode.NOT_READY, "internal error of the server; the stream has ended"));
 
-  /** A layout of the region, and the delivery of what was split by it. */
+  /** The present partitions of this region, and the means to deliver parts and advances to them. */
   public record Route(Layout layout, PartitionDelivery delivery) {}
 
   private final Supplier<Route> routes;
@@ -145,6 +145,7 @@ public final class RegionInbox {
       }
     }
 
+    /** Sends again what a partition has refused because it was being split or merged. */
     private void retry() {
       isRetryScheduled = false;
       receiver.retry();
@@ -154,9 +155,16 @@ public final class RegionInbox {
 
   /** The links of one origin that may have something to send. */
   private final class OriginLinks {
+    /**
+     * The links that {@code send} has yet to look at. If there are any, a call of {@code send} is
+     * queued.
+     */
     final Set<Link> changed = new LinkedHashSet<>();
+    /** The links that {@code sendAdvances} has yet to ask for an advance. */
     final Set<Link> mayAdvance = new LinkedHashSet<>();
+    /** Whether the last delivery of advances is still unanswered. */
     boolean isAdvancing;
+    /** Whether the pause that began with the last delivery of advances still lasts. */
     boolean isPausing;
 
     /**

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a running backup reports of itself, as a row of {@link BackupTables#STATE}.
+ * What a running backup reports of itself, as a row of {@link BackupTables#STATE}. A running backup
+ * keeps saving the changes of its tables, so {@code upTo} advances.
  *
+ * @param domain the residency domain whose rows it saves; empty for the rows without a domain
  * @param tables the ids of the tables that it follows
  * @param upTo the newest moment to which all of them can be restored; at first the backup's start
  * @param problem why it does not advance; empty if nothing is wrong

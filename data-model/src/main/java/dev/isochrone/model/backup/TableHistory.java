@@ -23,8 +23,11 @@ import java.util.stream.Stream;
  * This is a history of the schema, not of rows. A backup learns from it which tables were created,
  * changed or dropped between two of its rounds.
  *
- * <p>Controllers compute it in apply, where all must get the same result. So its bounds and
- * estimates never change within a format level.
+ * <p>Two kinds of table in the directory are not <b>in use</b>: a dropped table that is kept for an
+ * undrop, and a hidden table, whose rows a load or staged commit has not published yet.
+ *
+ * <p>Controllers compute the history in apply, where all must get the same result. So its bounds
+ * and estimates never change within a format level.
  *
  * @param changes the oldest first. It has all changes of a directory version, or none
  */

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes changes and change batches.
+ * Encodes changes, and the batches in which links send an interval of an outbox to another region.
+ * A batch has a byte of flags, of which the {@code HAS_} ones say which optional fields follow. It
+ * ends with a checksum.
  *
- * <p>The kinds of changes 2 to 7 are reserved. The {@code u32} after the format of a batch is a key
- * id, which is always 0.
+ * <p>The kinds of changes 2 to 7 are reserved. The {@code u32} after the format of a batch is the
+ * id of an encryption key. It is always 0, which means that the batch is not encrypted.
  */
 public final class ChangeBatchCodec {
   private static final int FORMAT = 1;
@@ -141,6 +143,7 @@ public final class ChangeBatchCodec {
   }
 
   private static List<Change> changes(ByteReader in) throws FormatException {
+    // The smallest change has a sequence, a kind and a length.
     int n = in.count(8 + 1 + 1);
     List<Change> changes = new ArrayList<>(n);
     for (int i = 0; i < n; i++) {

@@ -8,9 +8,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides when departures may end: after enough rounds in which every partition was flushed. A
- * partition is flushed once its log has the departures, and all peers have applied its outbox.
- * Immutable. It need not survive a restart, because further rounds do no harm.
+ * Decides when <b>departures</b> may end. A departure takes a region out of the cluster, either as
+ * planned (the region is leaving) or because it is lost. Before its rows get new homes, all other
+ * regions must have the same versions of them.
+ *
+ * <p>That takes some rounds, in each of which every partition is flushed. A partition is
+ * <b>flushed</b> once its log has the departures, and all peers have applied its outbox. Immutable.
+ * The state need not survive a restart, because further rounds do no harm.
  *
  * @param departures all that are pending; start again if they change
  * @param partitions those of all regions that are not lost

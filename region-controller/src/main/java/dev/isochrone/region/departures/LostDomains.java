@@ -16,15 +16,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Takes a domain whose regions are all lost out of the tables with residency by home. Its rows are
- * gone, and no other region may inherit their keys. The other domains keep their rows. Pure.
+ * Removes a residency domain whose regions are all lost from the tables with residency by home.
+ * Such a table has several domains, and each row must stay in the domain of its home region. So the
+ * rows of a lost domain are gone, and no other region may inherit their keys. The table's rule of
+ * homes therefore stops naming the lost regions. The other domains keep their rows. Pure.
  */
 final class LostDomains {
   private LostDomains() {}
 
   /**
-   * Changes a draft that has the departures already. A table stays as it is if it has no other
-   * home.
+   * Changes {@code next}, a mutable copy of the directory in which the regions are already declared
+   * lost. A table stays as it is if it has no other domain or no other home.
    */
   static void removeFrom(GlobalDraft next) {
     for (ResidencyDomain domain : next.domains.values()) {
@@ -61,6 +63,7 @@ final class LostDomains {
     return Optional.of(rule);
   }
 
+  /** Stores the changed table, and forgets its heirs and moved homes that are lost regions. */
   private static void replace(TableSpec table, Set<Region> lost, GlobalDraft next) {
     next.tables.put(table.name(), table);
     next.departures = next.departures.withoutHeirs(table.id(), lost);

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A region that leaves or has left, in the global directory.
+ * A region that leaves or has left the cluster, as the global directory records it. Its rows get
+ * new homes in other regions, its heirs.
  *
- * @param preferredHeir the operator's choice; empty once the region is removed
- * @param heirs by table id, the home of the rows whose region column names the removed region
+ * @param departure the region, and how far its removal has come
+ * @param preferredHeir the heir that the operator has chosen; empty once the region is removed
+ * @param heirs for the tables whose rows name their home region in a column: by table id, the new
+ * home of the rows that still name the removed region
  */
 public record DepartureRecord(
     Departure departure, Optional<Region> preferredHeir, SortedMap<Integer, Region> heirs) {

@@ -32,7 +32,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes moved homes and the commands that change them. */
+/**
+ * Encodes the directory's moved homes and the commands that change them. A moved home gives a
+ * <b>scope</b> another home than its table's rule does. A scope is a set of rows, such as those of
+ * one partition key. The directory names it by a <b>token</b>, a keyed hash that reveals no data.
+ *
+ * <p>Most methods come in pairs of one name: the one with a {@code ByteWriter} writes what the one
+ * with a {@code ByteReader} reads. Stored formats can't change, so later fields are written in
+ * sections of their own: {@code withBars} and {@code withValues} read those of {@code bars} and
+ * {@code values}, and add them to what was read before. The constants are the first bytes of the
+ * commands.
+ */
 final class HomeCodecs {
   static final int MOVE_HOME = 17;
   static final int FAIL_OVER = 18;
@@ -142,6 +152,7 @@ final class HomeCodecs {
     return new ChooseStandbys(in.nonNegativeLong("version"), withBars(standbys(in), in));
   }
 
+  /** Whether a choice has <b>bars</b>: regions that must not inherit at all in a failover. */
   static boolean hasBars(SortedMap<Region, StandbyChoice> choices) {
     return choices.values().stream().anyMatch(choice -> !choice.barred().isEmpty());
   }

@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the leader of a region has last learned about the machines of its nodes.
+ * What the leading controller of a region has last learned about the machines of its nodes.
  *
  * @param usages of the nodes that answered
+ * @param advice how many nodes each zone needs
  */
 public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> advice) {
   public static final Capacity UNKNOWN = new Capacity(Map.of(), List.of());
@@ -26,7 +27,10 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
     advice = List.copyOf(advice);
   }
 
-  /** Refuses a new split if a disk lacks the room for a second copy of half of the partition. */
+  /**
+   * Refuses a new split if a disk lacks the room for a second copy of half of the partition. A
+   * request that is repeated or invalid passes, and so does a node that has not answered.
+   */
   Optional<Refusal> checkDisks(RegionDirectoryState state, SplitPartition split) {
     return state
         .layout()

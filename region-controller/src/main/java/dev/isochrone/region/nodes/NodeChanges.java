@@ -18,7 +18,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Applies the commands that concern the nodes of a region and their partitions. Pure. */
+/**
+ * Applies the commands that concern the nodes of a region and their partitions. Pure.
+ *
+ * <p>The directory ties each node's id to its <b>instance</b>, the random id of its data directory,
+ * and remembers that in {@code former} after the node's removal. So a node that has lost its disk
+ * can't return under its old id.
+ */
 record NodeChanges(RegionDirectoryState state) {
   CommandResult<RegionDirectoryState> apply(LayoutCommand command) {
     return command instanceof LayoutCommand.CopyFirst wrapped
@@ -26,6 +32,12 @@ record NodeChanges(RegionDirectoryState state) {
         : apply(command, /* isCopiedFirst= */ false);
   }
 
+  /**
+   * Applies a command.
+   *
+   * @param isCopiedFirst whether a split or merge that it begins copies the rows before their slots
+   * change hands
+   */
   private CommandResult<RegionDirectoryState> apply(LayoutCommand command, boolean isCopiedFirst) {
     return switch (command) {
       case LayoutCommand.Register register ->
@@ -119,7 +131,10 @@ record NodeChanges(RegionDirectoryState state) {
         isLeaving ? next -> next.leaving.add(node) : next -> next.leaving.remove(node));
   }
 
-  /** Raises the recorded positions. Ignores logs of partitions that the node does not hold. */
+  /**
+   * Records how far the Raft logs on the nodes' disks reach, by node and partition. A recorded
+   * position only rises. Ignores logs of partitions that the node does not hold.
+   */
   private RegionDirectoryState record(SortedMap<NodeId, SortedMap<Integer, LogPosition>> reported) {
     SortedMap<NodeId, SortedMap<Integer, LogPosition>> next = new TreeMap<>(state.logs());
     for (PartitionEntry partition : state.layout().map(Layout::partitions).orElse(List.of())) {

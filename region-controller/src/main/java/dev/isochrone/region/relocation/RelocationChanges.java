@@ -35,6 +35,10 @@ import java.util.TreeSet;
  *
  * <p>Each stage but the last raises the home version, and gives it to the rules of the tables as
  * their version. So a log shows which stage its partition obeys.
+ *
+ * <p>A relocation's {@code shared} part is what nodes get in their directory. It has the stage, and
+ * the {@code others}: the holders in the placement that is not in force, by table and by set of
+ * rows. The empty key stands for all rows of a table.
  */
 record RelocationChanges(GlobalDirectoryState state) {
   CommandResult<GlobalDirectoryState> apply(RelocationCommand command) {
@@ -81,6 +85,10 @@ record RelocationChanges(GlobalDirectoryState state) {
             id, order, /* isGivenUp= */ false, new Relocation(Stage.COPY, id, plan.nextHolders())));
   }
 
+  /**
+   * Gives up a relocation that still copies rows. It only marks the relocation; the next {@code
+   * advance} leaves COPY.
+   */
   private GlobalDirectoryState cancel(int id) throws RefusedException {
     Optional<RelocationRecord> found =
         state

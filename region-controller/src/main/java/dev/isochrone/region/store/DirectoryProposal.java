@@ -4,7 +4,12 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.region.directory.CommandResult;
 import org.jspecify.annotations.Nullable;
 
-/** A proposed command and, after apply, its result. */
+/**
+ * A command that this controller has proposed to a directory's Raft log. It carries the command's
+ * result from the thread that applies the entry back to the proposer.
+ *
+ * @param <S> the state of the directory
+ */
 public final class DirectoryProposal<S> implements Proposal {
   private final byte[] entry;
 

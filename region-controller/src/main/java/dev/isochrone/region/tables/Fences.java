@@ -29,9 +29,13 @@ import java.util.stream.Collectors;
  * have routed, and have each other's earlier writes. The result is a time after all those writes,
  * or a refusal that names the regions that are behind.
  *
- * <p>A fence goes on without a region that is no home of its tables, and that all their homes
- * {@linkplain StandbyChoice#skips skip}, because it is away. That is safe because the region takes
- * no writes of these tables, and inherits none of their rows until it has caught up.
+ * <p>Each home has a {@link StandbyChoice}, which can <b>bar</b> a region that is away from
+ * becoming its heir. The home then <b>skips</b> that region, until a change begins that will end
+ * the bar. A fence goes on without a region that is no home of its tables, and that all their homes
+ * skip. That is safe because the region takes no writes of these tables, and inherits none of their
+ * rows until it has caught up.
+ *
+ * @param survey asks the partitions of regions which freezes they have
  */
 record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 
@@ -146,8 +150,8 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 
   /**
    * Whether a region must pass the fence of a table, because it may hold its rows. A failed-over
-   * region that does not count again yet is awaited only if it is still the table's only home,
-   * because the table had no heir.
+   * region does not <b>count</b> until it is back and keeps up. Until then it is awaited only if it
+   * is still the table's only home, because the table had no heir.
    */
   private boolean mustAnswer(Directory directory, TableSpec table, Region region) {
     return directory.mayHold(table, region)

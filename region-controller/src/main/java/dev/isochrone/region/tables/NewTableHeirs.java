@@ -24,11 +24,12 @@ import java.util.stream.Stream;
 /**
  * Gives a new table homes for the rows that its rule would place in a region that is failed over or
  * removed. For example, an index that is created while eu-west is failed over must have its entries
- * for eu-west at that region's heir. Pure functions.
+ * for eu-west at that region's heir. The directory records such an exception to the rule as a
+ * {@link MovedScope}: a set of rows, with their present home. Pure functions.
  *
  * <p>The heirs are copied from <b>models</b>, existing tables that already have them. The first
- * model is the table that the new one replaces or belongs to, so an index or a replacement gets the
- * heirs of its table if it can.
+ * model is the table that the new one replaces or belongs to. So an index, or the new table of a
+ * rewrite, gets the heirs of its table if it can.
  *
  * @param state has the table, which has no rows yet
  */
@@ -67,7 +68,8 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
 
   /**
    * Gives a home to the rows whose region column names a region that has left the table's domain.
-   * The rule no longer covers these rows, so they take the moved value that a model has for them.
+   * The rule no longer covers these rows, so they get the home to which a model has moved its rows
+   * with that value.
    */
   private GlobalDirectoryState withFormerMembers() {
     if (!FormatFeature.FORMER_HOMES.isOn(state.formatLevel())

@@ -29,7 +29,12 @@ import java.util.function.Predicate;
 
 /**
  * Applies commands that change tables and residency domains. Pure functions that return the next
- * state.
+ * state. Commands can arrive twice, so one whose effect is already there is done without a change.
+ *
+ * <p>A table <b>has a definition</b> if SQL has defined it. Most changes of such a table must come
+ * as DDL, and are refused here. A dropped table may be <b>kept</b> for an undrop, until it is
+ * <b>purged</b>. A <b>hidden</b> table holds rows that a load or staged commit has not published
+ * yet.
  */
 record TableChanges(GlobalDirectoryState state) {
   CommandResult<GlobalDirectoryState> apply(TableCommand command) {
@@ -181,9 +186,10 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Drops a table for good. A table that SQL defines is refused while it is in use, and so is one
-   * in a staged commit, unless it is a lost patch. If the table is gone but its id has existed, the
-   * drop counts as a repetition.
+   * Drops a table for good. A table that SQL defines is refused while it is in use. So is a table
+   * in a staged commit, unless it is a patch whose rows were lost without an heir: dropping that
+   * lets its commit end. If the table is gone but its id has existed, the drop counts as a
+   * repetition.
    */
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
@@ -224,8 +230,8 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * The table with this name, if it has or has had this id. A caller may still have the id that the
-   * table had before a load.
+   * The table with this name, if it has or has had this id. A load gives a table a new id, and a
+   * caller may still have the former one.
    */
   Optional<TableSpec> find(TableName name, int id) {
     return Optional.ofNullable(state.tables().get(name))
@@ -233,8 +239,9 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Whether an id is that of an unrelated table. A table counts all ids from its first id on as its
-   * own. But a first id can be reserved before a former table of the same name got its id.
+   * Whether an id is that of an unrelated table. A table remembers only its first and its present
+   * id, and {@code hasHadId} accepts all ids between the two. That can include the id of a former
+   * table of the same name, if the first id was reserved before that table got its id.
    */
   private boolean belongsToAnother(int id, TableSpec table) {
     TableSpec other = state.sqlTables().byId().get(id);

@@ -56,7 +56,7 @@ public final class AuditVerifier {
   private final List<String> problems = new ArrayList<>();
   private long problemCount;
 
-  /** Takes the head that an earlier export noted. */
+  /** Takes a cursor: the number and hash of the last record that an earlier export noted. */
   public void addCursor(String node, ChainHead head) {
     Chain chain = new Chain(node, head.chain());
     cursors.put(chain, head.sequence());
@@ -111,7 +111,8 @@ public final class AuditVerifier {
   /**
    * Checks beginnings, ends and gaps. Called once, after all sources.
    *
-   * @param isPartial whether chains may begin anywhere
+   * @param isPartial whether chains may begin anywhere. Otherwise a chain must begin at record 1,
+   * or where the node has removed all earlier records to stay within its size limit
    */
   public Report finish(boolean isPartial) {
     Map<Chain, Long> exported = new HashMap<>();
@@ -186,8 +187,10 @@ public final class AuditVerifier {
     /** The gaps that were reported for this source, each by the record that follows it. */
     private final Set<Map.Entry<Chain, Long>> gapsBefore = new HashSet<>();
     private final Set<String> causes = new HashSet<>();
+    /** The file or source that the reports name. */
     private String place;
     private long line;
+    /** For a running node, the record that was asked for first; 0 for all. */
     private long from;
     private boolean isComplete = true;
 
@@ -218,7 +221,11 @@ public final class AuditVerifier {
       }
     }
 
-    /** Checks a line, and returns its record if the hash matches. */
+    /**
+     * Checks a line, and returns its record if the hash matches.
+     *
+     * @param raw the line's bytes, each as one character
+     */
     public Optional<AuditRecord> accept(String raw) {
       line++;
       // Files that were joined can have a byte order mark in any line.

@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A register of the data directories of the other members of this server's Raft groups. It keeps
  * the first directory that each member has registered, permanently, so that a member which returns
- * with another disk is recognised.
+ * with another disk is recognised. Such a member has forgotten its votes and its log, and must not
+ * take part under its old name.
  *
- * <p>If the register's file is missing, no member is accepted: this server's logs are then older
- * than the register, which can't know the members' first disks. Thread-safe.
+ * <p>A server creates its register at its first start. If the file is missing later, no member is
+ * accepted: a new register would be younger than this server's logs, and could not know the
+ * members' first disks. Thread-safe.
  */
 public final class MemberDisks {
   private final Path file;

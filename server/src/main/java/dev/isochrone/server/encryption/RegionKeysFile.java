@@ -8,11 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The wrapped keys of a region in a file, for a cluster without controllers. */
+/**
+ * The data keys of a region in a file, for a cluster without controllers. They are <b>wrapped</b>:
+ * encrypted by the operator's wrapping key, which a URI names.
+ */
 public final class RegionKeysFile {
   private RegionKeysFile() {}
 
-  /** Creates a primary key and writes it to a new file. */
+  /**
+   * Creates data key 1 as the primary key, the one that encrypts new data, and writes it to a new
+   * file.
+   */
   public static void create(Path file, Region region, WrappingKeyUri uri, KeyServiceConfig services)
       throws IOException, WrappingKeyException {
     Bytes key = DataKey.generate(1).wrap(WrappingKeys.open(uri, services), region);

@@ -24,10 +24,11 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Runs the fault {@code kill at every step of ...}: follows the logs of all servers, kills those
- * that a {@link KillPlanner} chooses, and starts them again. That happens on threads of its own,
- * because the drill's thread waits for the protocol meanwhile. Only the drill's thread calls this
- * class.
+ * Runs the fault {@code kill at every step of ...}. Servers log a line after each step of a
+ * <b>protocol</b>, such as a move of homes or a split. This class follows the logs of all servers,
+ * kills those that a {@link KillPlanner} chooses for the steps, and starts them again. That happens
+ * on threads of its own, because the drill's thread waits for the protocol meanwhile. Only the
+ * drill's thread calls this class.
  */
 final class StepKills {
   private static final Duration READ_INTERVAL = Duration.ofMillis(5);
@@ -54,7 +55,11 @@ final class StepKills {
   /** One task for each kill. A task ends when its server has been started again. */
   private final List<Future<?>> kills = new CopyOnWriteArrayList<>();
 
-  /** See {@link KillPlanner#maySpare}. */
+  /**
+   * Whether a step could now pass without its kill, because a killed server is not back yet. The
+   * planner then <b>spares</b> the other nodes of that region, which would lose its majority. A
+   * copy of {@link KillPlanner#maySpare} for the drill's thread.
+   */
   private volatile boolean maySpare;
 
   StepKills(
@@ -124,6 +129,8 @@ final class StepKills {
   /** Waits until the cluster is healthy, and the next step would get its kill. */
   void awaitRecovery(Duration timeout) throws IOException, InterruptedException {
     TimeLimit deadline = params.deadline(timeout);
+    // A split by fork can end before the killed servers are started again, and awaitHealthy fails
+    // if a server is down.
     awaitRestarts(); // A fork can end before them, and the next wait fails if a server is down.
     deployment.awaitHealthy(timeout);
     // The planner spares a region until its killed node logs that it serves, and a node answers

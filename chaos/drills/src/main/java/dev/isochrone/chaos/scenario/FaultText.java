@@ -11,7 +11,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts faults to and from text. Each kind of fault has one syntax. */
+/**
+ * Converts the faults of a drill to and from text, such as {@code kill leader of A}. Each kind of
+ * fault has one syntax. A capital letter names a region by its position: A is region 0.
+ */
 final class FaultText {
   private static final String ONE_WAY = " one way";
   private static final String SIDES = "(.+) from (.+?)";

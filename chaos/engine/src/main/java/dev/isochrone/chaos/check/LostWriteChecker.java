@@ -84,6 +84,11 @@ public final class LostWriteChecker {
     checkVisible(key, versions);
   }
 
+  /**
+   * Checks one acknowledged write. Its version is <b>superseded</b> if an acknowledged write has
+   * replaced it after reading it. It is <b>maybe superseded</b> if a write with unknown outcome
+   * would have done so; it is then correct both with and without a conflict record.
+   */
   private void check(String key, KeyVersions versions, Operation write, ObservedVersion version) {
     boolean isVisible = versions.isVisible(version);
     boolean isRecorded = versions.isRecorded(version);
@@ -142,6 +147,7 @@ public final class LostWriteChecker {
     }
   }
 
+  /** Checks each region's conflict log, and that all regions have the same records as the first. */
   private void checkRecords() {
     Set<ConflictState.LossRecord> expected = null;
     String first = "";

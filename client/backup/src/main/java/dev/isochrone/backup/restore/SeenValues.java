@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A set of texts that takes 8 to 16 bytes for each, however long they are. It consists of Bloom
- * filters, and adds one whenever the last is full. Not thread-safe.
+ * A set of texts that takes 8 to 16 bytes for each, however long they are. A restore uses it to
+ * remember the keys of parent rows. It consists of Bloom filters, and adds one whenever the last is
+ * full. Not thread-safe.
  */
 final class SeenValues {
   private static final double ERROR_RATE = 1e-12;
@@ -16,6 +17,7 @@ final class SeenValues {
   private final List<BloomFilter<CharSequence>> filters = new ArrayList<>();
 
   private final long firstCapacity;
+  /** How many more texts the last filter takes. */
   private long room;
 
   SeenValues(long firstCapacity) {

@@ -32,13 +32,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the <b>saved</b> tables of a restore's moment with the <b>live</b> tables of the
- * cluster. It tells which objects must be restored, and which names and definitions they get. Pure.
+ * Compares the <b>saved</b> tables, which the backups have as of the restored moment, with the
+ * <b>live</b> tables of the cluster. It tells which objects must be restored, and which names and
+ * definitions they get. SQL's indexes, types and other objects are all stored as tables. Pure.
  *
  * <p>For example, restoring {@code orders} also brings its indexes, and the type of a column if the
  * cluster lacks it. An index whose name is taken gets another name. Tables that an interrupted run
- * of the same restore has created don't count as live. A <b>copy</b> is a table that is restored
- * under another name.
+ * of the same restore has created don't count as live; each has a {@code RestoreMark} with its
+ * progress.
+ *
+ * <p>An <b>order</b> is what the operator has asked to restore. A <b>copy</b> is a table that is
+ * restored under another name. A <b>part</b> is the rows of one table in one backup.
  */
 final class Targets {
   private final Schema saved;
@@ -57,6 +61,7 @@ final class Targets {
    * @param source the cluster of the backups
    * @param tables those that keep their names
    * @param copies the names of the others, by their ids
+   * @param isWhole whether the order restores everything
    */
   record Wanted(
       ClusterId source,

@@ -28,17 +28,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Binds calls of functions and aggregates. */
+/**
+ * Binds calls of functions and aggregates: it finds the function that a parsed call means, and
+ * returns a typed expression. It looks for a user's function first, and then for a built-in one.
+ *
+ * <p>An aggregate, a window function or a <b>generator</b> (a set-returning function) needs a plan
+ * node of its own. Such a call is therefore collected in {@code exprs.calls()}, and the expression
+ * only gets a <b>slot</b>: the place from which it reads that node's result.
+ *
+ * @param exprs the binder of the clause that contains the call
+ */
 record CallBinder(ExprBinder exprs) {
-  /** Older nodes could not compute these in a fragment, an index or a check. */
+  /**
+   * Functions that need the format level of {@code MORE_EXTENSIONS}. Older nodes could not compute
+   * them in an index, a check, or a fragment (the part of a plan that runs at a partition).
+   */
   private static final Set<String> SINCE_MORE_EXTENSIONS =
       Set.of("normalize", "is_normalized", "pgcrypto.crypt", "pgcrypto.gen_salt");
 
   private static final Pattern REGRESSION = Pattern.compile("corr|covar_.*|regr_.*");
 
   /**
-   * Functions of PostgreSQL's WAL. Monitoring queries may name them, because they never reach the
-   * call. The bodies of functions may not.
+   * Functions of PostgreSQL's WAL, which Isochrone lacks. A client's statement may name them,
+   * because monitoring queries do so without ever reaching the call. The body of a function may
+   * not. A statement is in such a body if its variables are not {@code Variables.NONE}.
    */
   private static final Set<String> OF_WAL =
       Set.of("pg_current_wal_lsn", "pg_lsn", "pg_wal_lsn_diff");
@@ -149,6 +162,10 @@ record CallBinder(ExprBinder exprs) {
     return function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
   }
 
+  /**
+   * Refuses what only the call of an aggregate may have, such as {@code DISTINCT} or {@code
+   * FILTER}.
+   */
   static void requirePlain(Expr.Call call) {
     if (call.isStar()
         || call.isDistinct()

@@ -16,7 +16,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rows of {@code pg_catalog} about indexes and constraints. */
+/**
+ * Computes the rows of {@code pg_index}, {@code pg_indexes} and {@code pg_constraint} from the
+ * <b>parts</b> of tables, which are their indexes and constraints. {@code Visible} has the objects
+ * that the session may see.
+ *
+ * <p>While pg_dump reads the catalog, {@link DumpForm} changes two things. A primary key is
+ * <b>inline</b>: it is listed as a check without an index, so that pg_dump prints it inside {@code
+ * CREATE TABLE}. And a table without a primary key may get a dummy check, the <b>carrier</b>, for
+ * the comment that holds the table's placement.
+ */
 final class PartRows {
   private PartRows() {}
 
@@ -122,6 +131,11 @@ final class PartRows {
     return table.allIndexes().stream().filter(Index::isConstraint).toList();
   }
 
+  /**
+   * Adds a row of {@code pg_constraint} with the columns that all kinds of constraint share. In a
+   * partition of {@code PARTITION BY}, a constraint may stand for one of the parent table; {@code
+   * parent} is then the OID of that one, and otherwise 0.
+   */
   private static Rows.Row add(Visible visible, Rows rows, Table table, Part part) {
     int parent = Counterparts.parentOid(table, part);
     return rows.add()

@@ -36,8 +36,12 @@ import java.util.Set;
 /**
  * Creates and refreshes materialized views. Their rows belong to the session's transaction.
  *
- * <p>A materialized view is two stored tables: an ordinary one with its rows, and a hidden one
- * whose definition has the query.
+ * <p>A materialized view is two stored tables: an ordinary one with its rows, and a <b>state</b>
+ * table that users don't see, whose definition has the query. A <b>continuous</b> view needs no
+ * refresh: the nodes apply the changes of its one source table to it.
+ *
+ * <p>{@code editor.run} makes one change of the schema, whereas {@code editor.view()} only serves
+ * to look objects up. The callback {@code onFilled} runs once the view's rows are written.
  */
 public final class MaterializedViews {
   private static final String TAG = "CREATE MATERIALIZED VIEW";
@@ -200,8 +204,8 @@ public final class MaterializedViews {
 
   /**
    * Locks a view and its sources. They may have been replaced during a wait, so it repeats until a
-   * pass takes no new lock. The view's lock excludes DDL and other refreshes, so a large refresh
-   * can go on to {@code EXCLUSIVE}.
+   * pass takes no new lock; {@code savepoint} counts the locks taken. The view's lock excludes DDL
+   * and other refreshes, so a large refresh can go on to {@code EXCLUSIVE}.
    */
   private static void lock(Editor editor, QualifiedName name) {
     SessionLocks locks = editor.context().locks();

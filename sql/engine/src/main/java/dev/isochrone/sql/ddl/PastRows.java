@@ -80,14 +80,16 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
             .orElseThrow();
   }
 
+  /** Whether the source stores a field. The empty name stands for the whole document. */
   boolean hasField(String field) {
     return field.isEmpty()
         || source.columns().stream().anyMatch(column -> column.name().equals(field));
   }
 
   /**
-   * Whether two stored tables are forms of one table. The same first id is not enough: a restored
-   * copy may share the first id of its original, but no load has made it.
+   * Whether two stored tables are forms of one table. Each form has its own id, and all keep the
+   * <b>first id</b>, which the table had at its creation. The same first id is not enough: a
+   * restored copy may share the first id of its original, but no load has made it.
    */
   static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
     TableSpec newer = first.id() > second.id() ? first : second;

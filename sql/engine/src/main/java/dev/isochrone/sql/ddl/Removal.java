@@ -165,6 +165,8 @@ final class Removal {
     if (edit.schema().relation(oid).orElse(null) instanceof Table table) {
       dropPartitions(table);
     }
+    // The graph has an edge to every overload of a named function; isReal leaves out those that are
+    // not called.
     for (Dependency edge :
         Iterables.filter(graph.on(oid), each -> UserFunctions.isReal(edit, each))) {
       if (edge.kind() == Dependency.Kind.SIGNATURE) {

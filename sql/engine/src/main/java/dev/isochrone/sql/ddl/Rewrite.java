@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on rows that a step of DDL has planned: copying a table's rows into a replacement with the
- * same columns, but other types, values, key or placement. The static methods plan it, and the
- * {@link Editor} runs it.
+ * Work on rows that a step of DDL has planned: copying a table's rows into a new table with the
+ * same columns, but other types, values, key or placement. The static methods plan it: they change
+ * the table's definition in the {@code Edit}, which is that step's change of the schema. The {@link
+ * Editor} runs the rewrite afterwards.
  *
  * @param before the table before the edit
  * @param values by the positions of columns, what computes their new values from an old row
@@ -104,9 +105,10 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /**
-   * Records the fields whose values differ between the old and the new table. A restore can't find
-   * an erased row in the old table by such a field. That includes the fields that vanish, because
-   * later columns may take their names.
+   * Records the fields whose values differ between the old and the new table. A restore of a backup
+   * from before the rewrite must still leave out the rows that were erased later, and it can't find
+   * them in the old table by such a field. That includes the fields that vanish, because later
+   * columns may take their names.
    */
   private static void noteComputed(Edit edit, Table before, Set<String> computed) {
     Table after = edit.current(before);
@@ -158,8 +160,9 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /**
-   * Rewrites this domain's rows, and records the work for the other residency domains. The
-   * transaction's workspace must have the edit.
+   * Rewrites the rows that this node may read. With residency by home, these are only the rows of
+   * its own domain. So the work is also recorded in the domain log, from which a node of each other
+   * domain repeats it at the commit. The transaction's workspace must have the edit.
    */
   void run(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Table after = edit.current(before);
@@ -174,7 +177,11 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
             () -> copyRows(edit, transaction, workspace));
   }
 
-  /** Copies the rows of this residency domain. */
+  /**
+   * Copies the rows of this residency domain. It first closes the table to other writers, and also
+   * the parent table if the rows take their new homes from it. It then renews the statement, so
+   * that its snapshot has all their rows.
+   */
   void copyRows(Edit edit, SqlTransaction transaction, Workspace workspace) {
     RowRewriter rewriter = new RowRewriter(this, edit, transaction);
     transaction.closeTable(rewriter.after());

@@ -50,6 +50,7 @@ final class TriggerDefinitions {
         checkFree(table, rename.newName());
         edit.change(table, each -> each.with(trigger.with(rename.newName(), /* isValid= */ true)));
       } else if (statement instanceof Definition.CommentOnTrigger comment) {
+        // The comments on a table's triggers are stored under their negated numbers.
         edit.put(
             table.spec(),
             table.object().definition().withComment(-trigger.number(), comment.text()));
@@ -63,6 +64,7 @@ final class TriggerDefinitions {
     if (edit.resolver().relation(create.table()) instanceof View) {
       throw SqlException.notSupported("a trigger on a view");
     }
+    // A table that was created outside SQL first gets a stored definition.
     Table table = edit.adopt(edit.table(create.table()));
     checkShape(create);
     Optional<Part.Trigger> replaced =

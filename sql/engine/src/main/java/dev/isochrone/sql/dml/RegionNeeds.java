@@ -53,8 +53,9 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
   /**
    * The needs of a query or write. A parameter may be null if its value is unknown.
    *
-   * @param areRowsHere whether to assume that the rows and parents which it names are in the near
-   *     home
+   * @param areRowsHere whether to assume that the rows and parents which it names are in the
+   * <b>near</b> home, the one that belongs to the region in which it runs. With homes by row, only
+   * a read can tell
    */
   public static RegionNeeds of(Command command, Execution run, boolean areRowsHere) {
     return at(run.context().store().region(), command, run, areRowsHere);

@@ -33,9 +33,15 @@ import org.jspecify.annotations.Nullable;
  * An update, or without new values a delete. It finds and locks all rows before it writes, so it
  * never finds what it has written.
  *
- * @param values one for each slot of the target
+ * <p>Triggers and functions can run <b>nested</b> statements while the update runs. If such a
+ * statement has changed a row that the update was going to change, the update fails, as in
+ * PostgreSQL.
+ *
+ * @param source the plan that finds and locks the rows
+ * @param target the scan of the changed table within {@code source}; its outputs are the old row
+ * @param values the new row, with one value for each output of the target; empty for a delete
  * @param assigned the positions of the columns that {@code SET} names
- * @param isJoin whether the source can find a row twice
+ * @param isJoin whether the source can find a row twice. Such a row is changed only the first time
  */
 record Update(
     Node source,
@@ -85,8 +91,8 @@ record Update(
         }
       }
     }
-    // The source has left out a row that was changed after the statement began, and a nested
-    // statement has edited the table.
+    // The source skips rows that were changed after this statement began. If it has skipped one,
+    // and a nested statement has edited the table, the change counts as that statement's.
     if (nesting.skips() != skips
         && table.withPartitions().stream().anyMatch(writer::isEditedWithin)) {
       throw RowWriter.alreadyModified(target.table());
@@ -98,8 +104,11 @@ record Update(
   /**
    * Opens the rows to change. If a function or trigger can run between rows, all rows are locked
    * first. Otherwise a function could change a later row, which the source would then skip without
-   * an error. The rows are also collected if they get other parents, so that those can be read in
-   * batches.
+   * an error.
+   *
+   * <p>In some tables, a row has the home of its parent, to which a foreign key refers. If {@code
+   * SET} names that column, the rows are also collected first, so that the new parents can be read
+   * in batches.
    */
   private Node.Cursor open(Execution run, Triggers.Firing firing, RowWriter writer) {
     boolean callsFunctions =

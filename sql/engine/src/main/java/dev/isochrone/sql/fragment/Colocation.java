@@ -20,11 +20,15 @@ import java.util.stream.IntStream;
 /**
  * Tells whether a join's lookup finds its rows in the partition of the scanned row, so that it can
  * run there. For example, if {@code orders} and {@code lines} both have the partition key {@code
- * customer_id}, a join on that column stays in one partition. It follows which value slots of a
- * chain of operators hold the scanned row's partition key.
+ * customer_id}, a join on that column stays in one partition.
+ *
+ * <p>A <b>chain</b> is a scan with the plan nodes above it. Plan nodes pass values in <b>value
+ * slots</b>, which have nothing to do with the slots of partitions. This record follows which value
+ * slots of a chain hold the scanned row's partition key.
  *
  * @param table the table that the chain scans
- * @param positions for each slot that holds a value of the partition key, its position in that key
+ * @param positions for each value slot that holds a value of the partition key, its position in
+ * that key
  */
 public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
   public static Colocation of(Node chain) {

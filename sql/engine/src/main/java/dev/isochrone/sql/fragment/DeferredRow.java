@@ -28,11 +28,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scanned row that a partition leaves to the gateway, because the fragment needs one of its large
- * values. The results might not fit a message. So the gateway reads the value's chunks, and runs
- * the same fragment over this row.
+ * A scanned row that a partition leaves to the gateway. A <b>fragment</b> is the part of a query's
+ * plan that a partition runs over its rows. The partition returns the results in pages, each with
+ * one encoded <b>output</b>.
  *
- * @param skip how many of the row's results the partition has returned already
+ * <p>A row is deferred if the fragment needs one of its large values, which are stored apart from
+ * the row, in chunks. The results might not fit a message. So the gateway reads the value's chunks,
+ * and runs the same fragment over this row.
+ *
+ * @param skip how many of the row's results the partition has returned already. A join can give
+ * many results for one row
  */
 record DeferredRow(RowBytes row, long skip) {
   ByteWriter write(ByteWriter out) {
@@ -57,6 +62,7 @@ record DeferredRow(RowBytes row, long skip) {
 
   private Iterator<Bytes> pages(Computation computation, Context context) {
     return new AbstractIterator<>() {
+      /** How many of the row's results were returned. A page reports 0 after the last of them. */
       private long done = skip;
       private boolean hasEnded;
 

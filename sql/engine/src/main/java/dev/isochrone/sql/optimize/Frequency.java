@@ -13,17 +13,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether {@code status = 'open'} and {@code status = 'lost'} may share a plan. They may if
- * both values have the same <b>level</b>, which tells how common a value is in the table's sample.
+ * Decides whether {@code status = 'open'} and {@code status = 'lost'} may share a plan. A plan that
+ * suits a rare value can be slow for a common one. So they may if both values have the same
+ * <b>level</b>, which tells how common a value is in the planner's sample of the table's rows.
  * Level 0 is below 8 rows, level 1 below 64, and so on by powers of eight. Thread-safe.
  *
  * @param value the side of the equality that has the parameters
+ * @param isAny whether {@code value} is an array, as in {@code status = ANY($1)}. The counts of its
+ * elements are then added
  * @param common the hash keys of the values above the lowest level, with their counts
  */
 record Frequency(Scalar value, boolean isAny, Multiset<Object> common) {
   private static final int STEP = 8;
 
-  /** Takes the values that the comparison's own side has in the sample. */
+  /**
+   * Counts the values that the table's side of an equality, such as {@code status}, has in the
+   * sample.
+   */
   static Frequency of(Comparison equality, List<@Nullable Object> sampled) {
     Multiset<Object> all = HashMultiset.create();
     for (Object each : sampled) {

@@ -23,7 +23,12 @@ import java.util.stream.Stream;
 
 /**
  * Rewrites subqueries. It shrinks the hash tables of correlated aggregates and of {@code EXISTS},
- * and turns a large or correlated {@code IN (SELECT ...)} into {@code EXISTS}.
+ * and turns a large or correlated {@code IN (SELECT ...)} into {@code EXISTS}. Each method returns
+ * its argument if the rewrite does not apply.
+ *
+ * <p>A correlated subquery runs as a {@link Probe}: a hash table of the subquery's rows by their
+ * {@code keys}, in which each outer row looks up its {@code values}. An {@code IN (SELECT ...)}
+ * that is not rewritten collects the subquery's values in an array.
  */
 final class Unnesting {
   /** A larger subquery does not become an array, which can't spill. */

@@ -34,7 +34,13 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>The <b>saved</b> schema is that of the backup or the drop, and the <b>live</b> schema is the
  * present one. The saved objects that come back are the <b>arrivals</b>. An object's <b>live
- * form</b> is its counterpart in the live schema, which may have changed since.
+ * form</b> is its counterpart in the live schema, which may have changed since. A <b>copy</b> is a
+ * table that is restored under another name.
+ *
+ * <p>Every SQL object is a stored table with a definition. Beside the id of that table, {@code
+ * spec().id()}, it has an <b>id</b> of its own: a random number by which other definitions refer to
+ * it. A definition also has <b>texts</b>, such as defaults and checks, which name other objects.
+ * {@code namedIds} records the id that each such name means.
  *
  * <p>An arrival takes nothing from a live object. If its id is in use, it gets a new one, which
  * only the other arrivals refer to. Indexes, sequences and types also get new names if their names
@@ -56,10 +62,12 @@ public final class Arrivals {
   public record Fitted(SortedMap<Integer, TableSpec> tables, List<String> notes) {}
 
   /**
-   * New ids follow from the salt, so an interrupted restore finds the same ones again.
+   * Prepares the fitting of objects from the saved schema into the live one.
    *
+   * @param salt new ids are derived from it, so an interrupted restore with the same salt finds the
+   * same ids again
    * @param savedAt roles that were dropped or created since then get no saved rights; MAX if roles
-   *     go by name
+   * go by name
    */
   public Arrivals(Schema saved, Schema live, long salt, HlcTimestamp savedAt) {
     this.savedAt = savedAt;

@@ -15,13 +15,20 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/** Describes tables and columns that were declared outside SQL. */
+/**
+ * Derives the SQL definition of tables and columns that were declared outside SQL, for example with
+ * {@code isochrone table create}, so that SQL can use them.
+ */
 final class DeclaredTables {
   private static final String DOCUMENT_COLUMN = "doc";
 
   private DeclaredTables() {}
 
-  /** A table without a definition shows its key, and its declared columns or its document. */
+  /**
+   * Describes a table that has no SQL definition. It gets the columns of its key as the primary
+   * key, and its declared columns. If it declares none, one {@code jsonb} column without a field
+   * name shows the whole document.
+   */
   static ObjectDefinition describe(TableSpec spec) {
     TableDefinition table = TableDefinition.EMPTY;
     for (KeyColumn key : spec.key()) {

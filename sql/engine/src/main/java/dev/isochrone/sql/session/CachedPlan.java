@@ -15,13 +15,18 @@ import java.util.function.Predicate;
 
 /**
  * A plan that statements of one <b>shape</b> share: their texts differ only in literals, as {@code
- * WHERE id = 7} and {@code WHERE id = 8} do. Thread-safe.
+ * WHERE id = 7} and {@code WHERE id = 8} do. The plan has parameters in the place of some literals,
+ * and {@code use} fills them from another text. Thread-safe.
  *
- * @param prepared only copies of it run
+ * @param prepared the planned statement. It never runs itself; each use gets a copy
  * @param literals those of the text that was planned
  * @param replaced the numbers of the literals that are its parameters. Other texts must have the
  * same values in the remaining places
- * @param assumptions see {@link Template#assume}
+ * @param assumptions tests that the parameters must pass for the plan to be good, for example that
+ * a value is about as common as the planned one; see {@link Template#assume}
+ * @param checks the checks of privileges that planning has made. Each user of the plan must repeat
+ * them
+ * @param expiry when the plan is too old, because the samples of rows that guided it are outdated
  */
 record CachedPlan(
     Prepared prepared,

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * here or at another node ({@code Forwarding}). DDL goes to {@code Definitions}, and is audited.
  * Control statements, such as {@code BEGIN}, {@code SET}, {@code FETCH} and {@code PREPARE}, act on
  * the parts of the session.
+ *
+ * <p>A statement is <b>alone</b> if it is the only one of its transaction. A <b>tag</b> is the text
+ * with which PostgreSQL's protocol reports a completed statement, such as {@code COPY 5}.
  */
 record Runner(
     SessionContext context,
@@ -128,8 +131,9 @@ record Runner(
         () ->
             EarlyRows.of(
                 prepared.command().run(context, parameters),
-                // A read of rows by their keys runs to its end, so that it need not pin its
-                // snapshot.
+                // A snapshot is pinned, so that it can't move to a later time, before the client
+                // gets the first rows of an unfinished query. A read of rows by their keys runs to
+                // its end, so that it needs no pin.
                 prepared.isOneRead() ? Long.MAX_VALUE : rowsMax,
                 command.isWrite(),
                 transactions::pinSnapshot,
@@ -168,7 +172,8 @@ record Runner(
   }
 
   /**
-   * Runs DDL, and notes its shape in the audit log unless it has changed only temporary objects.
+   * Runs DDL, and notes its shape (its text without constants) in the audit log unless it has
+   * changed only temporary objects.
    */
   private String audited(Prepared prepared, Supplier<String> work) {
     Definition definition = (Definition) prepared.parsed().statement();

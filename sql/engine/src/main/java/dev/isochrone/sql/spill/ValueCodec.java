@@ -29,8 +29,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the values of running plans, for files and for other nodes. A tag names each value's Java
- * class, so a reader needs no types.
+ * Encodes the values of running plans, for the temporary files into which rows spill, and for other
+ * nodes. A tag names each value's Java class, so a reader needs no types. The constants up to
+ * {@code TEXT_VALUE} are these tags.
  */
 public final class ValueCodec {
   private static final int NULL = 0;

@@ -41,10 +41,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One incremental update of a continuous view, in the transaction of a context. It reads the feed
- * of the source table from the view's {@code Progress} up to a later time at which the feed is
- * complete. For each changed row, it subtracts the old version's share from its group, and adds the
- * new version's share (see {@code Incremental}). It then writes the changed groups and the new
+ * One incremental update of a <b>continuous view</b>, a materialized view that follows the changes
+ * of its one source table. It runs in the transaction of a context.
+ *
+ * <p>The view's {@code Progress}, a stored row, says how far the view has come. The step reads the
+ * feed of the source from there up to a later time at which the feed is complete. Each source row
+ * has a <b>share</b> in one group of the view: for {@code sum(total)}, that is its {@code total}.
+ * For each changed row, the step subtracts the old version's share from its group, and adds the new
+ * version's share (see {@code Incremental}). It then writes the changed groups and the new
  * progress.
  */
 public final class ViewStep {
@@ -117,7 +121,7 @@ public final class ViewStep {
     } while (!page.isResolved() && hasAdvanced);
     boolean isDue =
         !after.isEmpty() || page.upTo().millis() - from.moment().millis() >= IDLE_MAX.toMillis();
-    // Writes only if the changes are complete and worth a commit, no other keeper has advanced the
+    // Writes only if the changes are complete and worth a commit, no other step has advanced the
     // view meanwhile, and the view is not locked against writers.
     if (!page.isResolved()
         || !isDue
@@ -199,7 +203,10 @@ public final class ViewStep {
     writer.insertWithKeys(table, newRows);
   }
 
-  /** Stores the new states of groups, and returns those that have not ended. */
+  /**
+   * Stores the new states of groups, which are the sums of their shares. Returns the groups that
+   * have not ended; a group with keys ends when its last row is gone.
+   */
   private Map<UUID, Share> addUp(
       List<UUID> groups, Map<UUID, Share> removed, Map<UUID, Share> added) {
     Map<UUID, Share> sums = new HashMap<>();

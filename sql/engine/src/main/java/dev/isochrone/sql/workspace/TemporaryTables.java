@@ -24,20 +24,29 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The temporary objects of a session, as its last commit has left them. A transaction edits them
- * like the objects of the cluster, and writes their rows in place. Not thread-safe.
+ * The temporary objects of a session, as its last commit has left them. They exist only in the
+ * session. A transaction sees them as an addition to the cluster's schema ({@code over}), edits
+ * them like the objects of the cluster, and writes their rows in place. After a commit, {@code
+ * keepObjects} and {@code keepRows} take over the result. Not thread-safe.
  */
 public final class TemporaryTables {
   private static final int OBJECTS_MAX = 10_000;
 
-  /** By the OIDs of tables. A rollback leaves entries behind, which the next commit removes. */
+  /**
+   * The {@code ON COMMIT} actions other than {@code PRESERVE ROWS}, by the OIDs of tables. A
+   * rollback leaves entries behind, which the next commit removes.
+   */
   private final Map<Integer, OnCommit> actions = new HashMap<>();
 
   private final PrivateSequences sequences = new PrivateSequences();
   private String namespace = "";
+  /**
+   * The last id that {@code newId} has given, as an offset in the range of temporary ids. It wraps.
+   */
   private int lastNumber;
   private long bytes;
   private List<SqlObject> objects = List.of();
+  /** The rows of each object, by the id of its table. The cluster stores none of them. */
   private Map<Integer, Overlay> rows = Map.of();
   private @Nullable Layers layers;
 
@@ -107,7 +116,7 @@ public final class TemporaryTables {
     return Objects.requireNonNull(layers).cluster().stored();
   }
 
-  /** An estimate for the definitions. */
+  /** The estimated heap size of the objects' definitions, without their rows. */
   long bytes() {
     return bytes;
   }

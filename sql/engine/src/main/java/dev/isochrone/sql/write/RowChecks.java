@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * those of domain types. Each check first computes the generated columns in the given row.
  */
 public final class RowChecks {
+  /**
+   * A check with its condition ready to evaluate, and the positions of the columns that it reads.
+   */
   private record Bound(Part.Check check, List<Integer> positions, RowExpression condition) {}
 
   private final Table table;
@@ -150,6 +153,7 @@ public final class RowChecks {
   public void checkType(int position, @Nullable Object value, Context context) {
     Type type = table.columns().get(position).type();
     try {
+      // Only an enum has labels. Parsing the value's text fails if its label is gone.
       if (value != null && type.contains(part -> !part.labels().isEmpty())) {
         var _ = type.parse(type.format(value, context), context);
       }

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 /**
  * An option of a table, an index or {@code COPY}.
  *
+ * @param at its position in the statement's text, for errors
  * @param value a string, word or number as text; {@code true} if the option stands alone
  */
 public record Option(int at, String name, String value) {

@@ -3,7 +3,13 @@ package dev.isochrone.sql.syntax;
 import com.google.common.base.Ascii;
 import java.util.List;
 
-/** The kinds of object that have privileges. Views count as tables. */
+/**
+ * The kinds of object that have privileges. Views count as tables.
+ *
+ * <p>Each constant has its own letter, all its privileges, and the privileges that {@code PUBLIC}
+ * has by default. Privileges are written in PostgreSQL's letters, such as {@code r} for {@code
+ * SELECT} and {@code X} for {@code EXECUTE}.
+ */
 public enum Securable {
   TABLE('r', "arwdDxt", ""),
   SEQUENCE('S', "rwU", ""),

@@ -86,7 +86,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** Creates the features of a node, and takes them through the steps of {@link NodeFeature}. */
+/**
+ * Creates the features of a node, and takes them through their start and stop. A {@link
+ * NodeFeature} is one area of a node's work, such as feeds or encryption, with its own metrics,
+ * gRPC services and periodic tasks.
+ *
+ * <p>The node calls {@code listen}, then {@code start}, and at last {@code close} or {@code kill}.
+ * The steps of the start visit the features in the order of their list, and those of the stop in
+ * reverse.
+ */
 final class NodeFeatures {
   private final NodeParts node;
   private final List<NodeFeature> features;

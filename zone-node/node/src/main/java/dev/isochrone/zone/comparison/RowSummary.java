@@ -13,13 +13,15 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
 
 /**
- * The version that a region has of a row. Home epoch and time order the versions, because a new
- * home writes later times than the former one.
+ * The version that a region has of a row, without its content, for a comparison of two regions'
+ * rows. Home epoch and time order the versions, because a new home writes later times than the
+ * former one.
  *
+ * @param homeEpoch 0 for a multi-master row, and for a row that the region lacks
  * @param hash a hash of the record; equal versions have equal records
  * @param siblings the versions of a multi-master row, which have no such order
  * @param otherHome the writer of the version, if the row has moved and that is not the compared
- *     region
+ * region
  */
 public record RowSummary(
     StoredKey key,

@@ -28,8 +28,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Reads the rows of one origin partition from a store, which is that partition's own or has copies.
- * Each call reads from a snapshot that it closes. Thread-safe; blocks on the disk.
+ * Reads one side of a comparison between a partition, the <b>origin partition</b>, and the copies
+ * of its rows in another region. The store is that partition's own, or has copies. The {@code
+ * scope} selects the compared rows, in the same way on both sides.
+ *
+ * <p>A side gives digests of key ranges, or lists the rows of a range. The copies lag behind, so
+ * each answer has the store's frontier, and digests leave out the versions that are later than the
+ * frontier or than the caller's time {@code cut}. That time has nothing to do with failovers.
+ *
+ * <p>Each call reads from a snapshot that it closes. Thread-safe; blocks on the disk.
  */
 public final class StoredRows implements RowSource {
   private final PartitionStore store;
@@ -97,8 +104,9 @@ public final class StoredRows implements RowSource {
               && keyBytes <= limits.listKeyBytesMax()) {
             KeyedRow row = rows.next();
             boolean isOwn = scope.contains(row, snapshot.metadata());
-            // Also list the rows that a later home has written, whose home epoch shows a move. Such
-            // a version explains why a side no longer has the compared one.
+            // Also list the rows that a later home has written. A home epoch of at least
+            // HomeVersions.FIRST shows that the row has moved. Such a version explains why a side
+            // no longer has the compared one.
             if (isOwn || row.row().version().homeEpoch() >= HomeVersions.FIRST) {
               RowSummary summary =
                   RowSummary.of(row, RowScope.policy(row, snapshot.metadata()), !isOwn);

@@ -4,7 +4,14 @@ import dev.isochrone.zone.partition.retention.RetentionConfig;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How long a node keeps deleted data, in its configuration file; see {@link RetentionConfig}. */
+/**
+ * The part of a node's configuration file that says how long deleted data is kept at least. A
+ * setting that the file leaves out is null, and gets the default of {@link RetentionConfig}. Zero
+ * keeps the data forever.
+ *
+ * @param deletedRows how long tombstones are kept
+ * @param conflicts how long conflict records are kept
+ */
 public record Retention(@Nullable Duration deletedRows, @Nullable Duration conflicts) {
   static RetentionConfig config(@Nullable Retention configured) {
     RetentionConfig defaults = RetentionConfig.DEFAULT;

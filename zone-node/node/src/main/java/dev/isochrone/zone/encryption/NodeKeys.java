@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the region's data keys into a node's {@link Keyring}: at the node's start, and whenever
  * they change. The keys are stored wrapped, that is, encrypted by the operator's wrapping key, and
- * a key service unwraps them.
+ * a key service unwraps them. Data keys are numbered from 1, and {@code Keyring.PLAIN}, which is 0,
+ * stands for no encryption. The <b>primary</b> key is the data key that encrypts new data.
  *
  * <p>The node also unwraps its loaded keys again regularly, to notice a lost wrapping key early.
  * Such a key can be replaced only while running nodes still have the data keys in memory.
@@ -61,6 +62,7 @@ public final class NodeKeys implements AutoCloseable {
   private final Region region;
   private final KeyServiceConfig services;
   private final Supplier<Optional<RegionKeys>> source;
+  /** The node's record of which data keys the files on its disk may need. */
   private final DiskKeys disk;
   private final Keyring keyring;
   private final ScheduledThreadPoolExecutor thread;
@@ -386,10 +388,11 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Runs the rewrite if the disk may have plaintext or older keys. No replica may be open. A
+   * Runs the rewrite if the disk may have plaintext or older data keys. No replica may be open. A
    * failure leaves the disk usable, like a crash, so it is only logged.
    *
-   * @param makesRuns whether rewritten stores have runs, which encrypt the keys of rows
+   * @param makesRuns whether the rewritten stores have runs. Only runs also encrypt the <b>row
+   * keys</b>, the keys under which rows are stored; other stores encrypt only values
    */
   public void rewriteIfOld(boolean makesRuns, Rewrite rewrite) throws IOException {
     int primary = keyring.primaryId();

@@ -18,7 +18,13 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes when the rows of a table with a ttl expire. Pure. */
+/**
+ * Computes when the rows of a table with a ttl expire. The ttl counts from the time in a column
+ * that the table names, or else from the row's last write. Pure.
+ *
+ * @param view the table, and the translation of its stored documents to the present column names
+ * @param sealer decrypts <b>sealed</b> rows, which are encrypted with the key of their subject
+ */
 record Deadlines(ColumnView view, RowSealer sealer) {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -26,7 +32,7 @@ record Deadlines(ColumnView view, RowSealer sealer) {
    * Whether a row that is not deleted had expired at this time. A row with siblings expires with
    * the last of them.
    *
-   * @throws RefusedException the row is sealed, and this node does not have its key yet
+   * @throws RefusedException the row is sealed, and this node does not have its encryption key yet
    */
   boolean hasExpired(KeyedRow row, long millis) throws FormatException, RefusedException {
     Ttl ttl = view.table().attributes().ttl();
@@ -58,6 +64,10 @@ record Deadlines(ColumnView view, RowSealer sealer) {
         .orElse(NEVER);
   }
 
+  /**
+   * Returns the row's documents. A row with a home has one. A multi-master row has one for each
+   * sibling, unless the policy is {@code merge}, which combines the siblings into one document.
+   */
   private List<Document> documents(KeyedRow row) throws FormatException, RefusedException {
     if (view.table().placement().locality().isHomed()) {
       return sealer.document(row.key(), RecordCodec.decode(row.key(), row.row().record())).stream()

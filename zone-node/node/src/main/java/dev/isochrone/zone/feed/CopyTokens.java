@@ -21,9 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Opens and advances the tokens of a multi-master table's feed. Each region receives the table's
- * versions in its own order, so a token follows the copy in one region, and its position is valid
- * only there. Pure.
+ * Opens and advances the tokens of a multi-master table's feed. A token says how far a consumer has
+ * read, and the consumer sends it with each request. Each region receives the table's versions in
+ * its own order, so a token follows the copy in one region, and its position is valid only there.
+ * Pure.
  *
  * <pre>
  *   the token's region                    the feed
@@ -68,6 +69,8 @@ final class CopyTokens {
               Optional.empty())
           .asException();
     }
+    // The other regions have a lost region's versions only up to sharedUpTo. A consumer that has
+    // got later changes from a lost copy may have seen versions that no longer exist.
     for (Departure departure : directory.departures()) {
       if (token.positions().containsKey(departure.origin())
           && token.lastChange().isAfter(departure.sharedUpTo())

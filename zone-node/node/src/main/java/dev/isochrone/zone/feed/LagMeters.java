@@ -17,7 +17,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Exports the lag of the consumer groups and backups whose rows this node leads. Thread-safe. */
+/**
+ * Exports the lag of the feeds' consumer groups and of the running backups as metrics. Both store
+ * their progress in rows of tables, and a node reports those whose rows it leads. A group has
+ * several positions, and the slowest one counts. Thread-safe.
+ */
 public final class LagMeters {
   private final LeaderRows rows;
   private final HybridClock clock;
@@ -45,8 +49,9 @@ public final class LagMeters {
   }
 
   /**
-   * Reads the positions, also for {@link GroupStalls}. Call it after {@link #bind}. Blocks on the
-   * disk.
+   * Reads the progress, and updates the metrics. It also passes each group's slowest position to
+   * {@link GroupStalls}, which finds the groups that have stopped. Call it after {@link #bind}.
+   * Blocks on the disk.
    */
   public synchronized void refresh() {
     Map<TableSpec, GroupRows.Position> slowest = new HashMap<>();

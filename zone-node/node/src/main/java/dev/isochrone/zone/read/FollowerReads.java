@@ -18,9 +18,10 @@ import java.util.Optional;
 
 /**
  * Serves reads from a local replica if it is fresh enough for the requested staleness or session.
- * Freshness is derived from closed timestamps and idle notices. A replica counts these only once it
- * has applied all earlier changes, so it may be fresher than they show, but never staler.
- * Thread-safe; never blocks.
+ * Freshness is derived from closed timestamps and from <b>idle notices</b>, in which a leader says
+ * that its partition has had no writes up to some time. A replica counts these only once it has
+ * applied all earlier changes, so it may be fresher than they show, but never staler. Thread-safe;
+ * never blocks.
  */
 final class FollowerReads {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);

@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
- * Keeps continuous views up to date: materialized views that follow the changes of their source.
- * Each view is advanced by the node that leads the partition with its {@link Progress}.
+ * Keeps continuous views up to date: materialized views that follow the changes of their source. A
+ * <b>step</b> applies the newest changes to one view. A view stores how far it has come in a row,
+ * its {@link Progress}, and the node that leads the partition of that row runs the view's steps.
  * Thread-safe; never blocks.
  */
 public final class ContinuousViews implements AutoCloseable {
@@ -83,6 +84,7 @@ public final class ContinuousViews implements AutoCloseable {
     }
   }
 
+  /** Runs the steps of one view, one at a time. */
   private final class Task {
     private final Store store = stores.storeOf(node);
     private final ViewKeeper keeper =
@@ -93,7 +95,12 @@ public final class ContinuousViews implements AutoCloseable {
             engine.newWorkspace(store, ContinuousViews.this::checkOpen),
             engine.ticker(),
             ContinuousViews.this::checkOpen);
+    /** True while a step is queued or runs, and for good once the task has ended. */
     private final AtomicBoolean isRunning = new AtomicBoolean();
+    /**
+     * The name under which failures are reported to {@code stalls}, and so to {@code isochrone
+     * status}.
+     */
     private volatile String work = "";
 
     void start(Table view) {

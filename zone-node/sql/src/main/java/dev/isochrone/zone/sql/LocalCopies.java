@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * of the same moment. A statement therefore first <b>announces</b> the tables and indexes that it
  * may read. This class chooses a moment that their copies can serve, and tells which indexes the
  * statement can use at that moment. It judges by the replicas of this node; each read checks again.
+ * A <b>span</b> is the range of moments that replicas can serve, from their floor to their safe
+ * time.
  *
  * <p>An eventual read gets a moment only if it needs one, and a new one for each statement. Other
  * levels keep their first moment.
@@ -45,6 +47,7 @@ final class LocalCopies implements Snapshot {
 
   private final StoreContext context;
   private final Moments moments;
+  /** Does the transaction's reads of the copies, and keeps the chosen moment. */
   private final PlainRows plain;
   private final ReadLevel level;
   private final boolean isSingleStatement;
@@ -55,7 +58,9 @@ final class LocalCopies implements Snapshot {
   /** Whether each index can be used, by its id. A statement must get the same answer each time. */
   private final Map<Integer, Boolean> usable = new HashMap<>();
 
-  // The latest results of HomeTies for the announced tables.
+  // Since when the rows of the announced tables with home_of are in their parents' homes: when the
+  // foreign key last became valid, and when the last moves of rows became visible. Each is the
+  // latest time of all these tables; see HomeTies.
   private HlcTimestamp validatedAt = HlcTimestamp.MIN;
   private HlcTimestamp publishedAt = HlcTimestamp.MIN;
 
@@ -72,7 +77,10 @@ final class LocalCopies implements Snapshot {
     return level.moment().or(plain::moment);
   }
 
-  /** The moment of fragments; MAX for the newest versions. */
+  /**
+   * The moment at which fragments, the parts of a plan that run at the partitions, read; MAX for
+   * the newest versions.
+   */
   HlcTimestamp readAt() {
     return moment().orElse(HlcTimestamp.MAX);
   }
@@ -202,6 +210,10 @@ final class LocalCopies implements Snapshot {
         && moments.check(table, moment()).isEmpty();
   }
 
+  /**
+   * Whether the statement must avoid an index. It may use one only if the index was filled before
+   * the moment, and its local copy can serve the moment.
+   */
   @Override
   public boolean isBeforeIndex(TableSpec index) {
     return !usable.computeIfAbsent(
@@ -307,6 +319,7 @@ final class LocalCopies implements Snapshot {
     return announced.getOrDefault(table.id(), List.of());
   }
 
+  /** Whether this region has a copy of the table that can be read as of a past moment. */
   private boolean hasPast(TableSpec table) {
     return context.hasCopy(table) && Moments.check(table).isEmpty();
   }

@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The conflict records of transactional tables, at the leaders of their rows. Calls block, and
- * throw {@code SqlException}.
+ * Finds, reads and settles the writes of lost transactions. Each write that a failover has lost is
+ * a conflict record of a transactional table, and the calls go to the leaders of their rows. A
+ * record is <b>open</b> until it is <b>settled</b>, which an operator does by replaying it or
+ * giving it up. Calls block, and throw {@code SqlException}.
  */
 public interface LostRecords {
 

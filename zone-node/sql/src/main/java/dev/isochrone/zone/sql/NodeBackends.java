@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The backends of this node. Thread-safe; never blocks. */
+/**
+ * Lists the backends of this node, as {@code pg_stat_activity} shows them: the sessions of SQL, and
+ * the transactions without a session, such as those of gRPC. Thread-safe; never blocks.
+ */
 public record NodeBackends(NodeId node, NodeActivity activity, Coordinator coordinator) {
   /**
    * The session with a pid; without one, all sessions and the other transactions that lock rows.

@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends statements to other nodes. Thread-safe; never blocks. */
+/**
+ * Lets another node run a statement of SQL for this one, usually a node in the home region of the
+ * statement's rows. Statements and answers are bytes that the SQL engine encodes. Thread-safe;
+ * never blocks.
+ */
 public interface StatementCalls {
   /** A statement begins its commit within this time after it was sent, or never. */
   Duration AGE_MAX = Duration.ofSeconds(2);
@@ -21,7 +25,9 @@ public interface StatementCalls {
   /** The engine's answer, and what the statement has written. */
   record Answer(Bytes bytes, SessionToken written) {}
 
-  /** Empty if no node of the region is connected. */
+  /**
+   * Sends a statement to a node of another region. Empty if no node of that region is connected.
+   */
   Optional<CompletableFuture<Outcome<Answer>>> send(
       Region home, Caller caller, Bytes statement, boolean isWrite);
 
@@ -32,11 +38,13 @@ public interface StatementCalls {
   Optional<CompletableFuture<Outcome<Answer>>> sendQuery(NodeId to, Caller caller, Bytes query);
 
   /**
-   * Has a node in one of these regions do work on the rows of its domain, at most once. A cancel of
-   * the future ends the work.
+   * Has a node in one of these regions do DDL's work on the rows of its residency domain, which
+   * this node may not read. For example, that node fills a new index. The work runs at most once,
+   * and a cancel of the future ends it.
    *
-   * @param hiddenIds the tables to fill, by the ids that the work uses
-   * @return an output of a fragment: no rows, or an error
+   * @param regions regions of that domain
+   * @param hiddenIds the hidden tables to fill, by the table ids that the work uses
+   * @return no rows or an error, encoded like the output of a query's fragment
    */
   CompletableFuture<Outcome<Bytes>> delegate(
       List<Region> regions, Caller caller, DomainWork work, Map<Integer, Integer> hiddenIds);

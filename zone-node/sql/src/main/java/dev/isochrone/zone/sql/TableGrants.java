@@ -29,17 +29,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the caller's grants for what a statement does to rows, and audits it, as for the same
- * request of gRPC. Each method throws if the caller lacks the right. Used by one thread at a time.
+ * Checks the caller's grants for what a statement of SQL does to rows, and audits it, as for the
+ * same request of gRPC. Each method that returns nothing throws if the caller lacks the right. A
+ * {@code Demand} describes what an access needs, and {@code admit} checks and records it under the
+ * name of a gRPC call, such as {@code Data/Get}. A grant can be limited to the rows of some homes,
+ * so a demand names the homes of its rows. Used by one thread at a time.
  *
- * <p>An index or an owned sequence takes the grants of its table. Its writes and guarded reads only
- * serve writes of that table's rows, which are checked and recorded. So any right to write there
- * suffices, and they leave no record.
+ * <p>An index or an owned sequence takes the grants of its table. Its writes and <b>guarded</b>
+ * reads, which are protected against other writers, only serve writes of that table's rows, which
+ * are checked and recorded. So any right to write there suffices, and they leave no record.
  *
  * @param admitted a table for which the caller's request of gRPC has been checked already
  * @param detail for the audit log
  * @param vouched the tables for which the engine has found that the caller has a privilege of SQL,
- * as from {@code GRANT}. The checks of these tables tell the access control so
+ * as from {@code GRANT}. The access control then requires no grant for them
  */
 record TableGrants(
     StoreContext context,
@@ -78,7 +81,10 @@ record TableGrants(
     }
   }
 
-  /** Checks a scan of those rows of a table that are at the homes of another table's ranges. */
+  /**
+   * Checks the reads of a join that runs at the partitions. It reads {@code table} beside the rows
+   * of {@code scanned}, so the reads count for the homes of the scanned ranges.
+   */
   void scanBeside(TableSpec table, TableSpec scanned, List<ScanRange> ranges, ReadLevel level) {
     admit("Data/Scan", at(level, toScan(table, scanned, ranges)));
   }

@@ -12,8 +12,13 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Collects the steps of a {@link Story} while it is planned, and makes its random choices. No
- * method touches the cluster: {@code run} and {@code await} only append a step. Not thread-safe.
+ * Collects the steps of a {@link Story} while it is planned, and makes its random choices. A story
+ * is a sequence of commands and faults that a drill later plays on a cluster. One main story
+ * overlaps with several side stories.
+ *
+ * <p>No method touches the cluster: {@code run} appends a step that runs a command of {@code
+ * isochrone}, and {@code await} appends a pause. A command's {@code patience} says how long it is
+ * repeated while it is refused. Not thread-safe.
  */
 final class Script {
   /** How long to repeat a refused command that the story can do without. */
@@ -32,6 +37,7 @@ final class Script {
   static final Duration FOR_NODES = Duration.ofMinutes(4);
 
   private final long seed;
+  /** The regions, nodes and partitions before the story. Appended steps don't change it. */
   private final Shape shape;
   private final RandomGenerator random;
   private final List<Step> steps = new ArrayList<>();

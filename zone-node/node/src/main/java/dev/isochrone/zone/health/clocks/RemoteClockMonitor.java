@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Chooses which nodes to measure and keeps round trips and clock offsets. It measures its
+ * Chooses the nodes whose clocks this node reads in each round, and keeps the measured round trips
+ * and clock offsets. From them it judges whether this node's own clock is wrong. It measures its
  * neighbours in its region, and one node of each other region, which changes only when it does not
  * answer. Thread-safe; never blocks.
  */

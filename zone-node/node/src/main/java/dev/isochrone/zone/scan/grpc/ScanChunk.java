@@ -48,7 +48,9 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
   }
 
   /**
-   * Reads a part of a merge at any node of this region, in the form that the merge's caller wants.
+   * Reads the next rows of one part of a scan that was divided, and whose parts this node merges
+   * into one stream for {@code caller}. Any node of this region may serve the part. The rows stay a
+   * message, in the encoding that {@code caller} has asked for.
    */
   static CompletableFuture<Outcome<dev.isochrone.api.v1.ScanPage>> readPart(
       ScanManager scans,

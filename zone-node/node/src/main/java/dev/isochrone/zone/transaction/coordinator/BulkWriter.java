@@ -66,7 +66,9 @@ public final class BulkWriter implements AutoCloseable {
   private static final int ROW_HEAP_BYTES = 96;
   private static final int COMPRESSED_BYTES_MIN = 4 << 10;
   private static final int UNANSWERED_CHUNKS_MAX = 8;
+  /** How long one call to a partition's leader may take. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+  /** How long all attempts for the blocks of one chunk may take together. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
 
   private static final Refusal ENDED =
@@ -85,6 +87,7 @@ public final class BulkWriter implements AutoCloseable {
   private final String commit;
   private final Patience patience;
   private final Queue<Step<Step.Ok>> unanswered = new ArrayDeque<>();
+  /** For each home region, a version that is at least as new as all rows confirmed so far. */
   private final Map<Origin, Version> newest = new ConcurrentHashMap<>();
 
   private @Nullable RoutedRows chunk;
@@ -104,8 +107,8 @@ public final class BulkWriter implements AutoCloseable {
    * skipped instead of refused, because the commit is already decided.
    *
    * @param table gives the id and the schema version. The document may have any columns
-   * @param tuple a key of the table as a {@code KeyTuple}, without the mark that the keys of large
-   * values' chunks have
+   * @param tuple a key of the table as a {@code KeyTuple}. A large value is stored in pieces, whose
+   * keys have a mark; the tuple lacks that mark
    * @param document encoded, and within the limit of documents
    */
   public void write(TableSpec table, Bytes tuple, Bytes document) throws RefusedException {
@@ -126,8 +129,8 @@ public final class BulkWriter implements AutoCloseable {
 
   /**
    * The home of a row whose document may be stored together with others. Empty if the table may
-   * have subjects, because each document is then sealed under its own row's key. A table gets no
-   * subject while a commit writes it.
+   * have subjects, because each document is then sealed (encrypted) under the key of its own row's
+   * subject. A table gets no subject while a commit writes it.
    */
   public Optional<Home> findSharedHome(TableSpec table, Bytes tuple) throws RefusedException {
     Home home = chunkFor(table).place(tuple).home();
@@ -208,10 +211,15 @@ public final class BulkWriter implements AutoCloseable {
                 : refusal);
   }
 
+  /** Whether the cause of a refusal may go away, so that the block is worth sending again. */
   private static boolean mayPass(Refusal refusal) {
     return Refusals.isTransientOrUnknown(refusal) && refusal.code() != RefusalCode.DISK_FULL;
   }
 
+  /**
+   * Sends a block once. If the directory has changed since the block was made, its rows are routed
+   * again, and may then go to several partitions.
+   */
   private Step<Step.Ok> attempt(Routed first) throws RefusedException {
     Routes routes = calls.routes();
     TableSpec table = routes.table(first.block().firstKey().tableId());

@@ -28,8 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a staged commit needs of the transaction whose writes it takes over. The rules of
- * {@link Transaction} for threads apply.
+ * The operations of a transaction that only a staged commit uses. Such a commit takes over the
+ * transaction's writes, and the ordinary commit never runs. So the staged commit reads the writes
+ * here, and has the transaction's reads validated. The rules of {@link Transaction} for threads
+ * apply.
  */
 public final class Staging {
   private final Transaction transaction;
@@ -115,7 +117,10 @@ public final class Staging {
             () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
   }
 
-  /** Refuses unless all rows that the commit needs still exist. */
+  /**
+   * Refuses unless all <b>needed</b> rows still exist. These are rows that the transaction has read
+   * and that others may change but not remove, such as the parent of a foreign key.
+   */
   private Step<Step.Ok> findNeeded(TimeLimit deadline) {
     Reads present = Reads.untracked(calls, trips);
     Step<Step.Ok> previous = Step.OK;

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Serves {@link Call.Delegate} at the deputy: the participant in another region than the primary
- * that also logs a transaction's COMMIT. The deputy then sends DECIDE to the other participants of
- * its own region, which saves the coordinator a round trip between regions. Never blocks.
+ * Serves {@link Call.Delegate} at a transaction's deputy. In a commit over regions, one
+ * participant, the <b>primary</b>, logs COMMIT first. The <b>deputy</b>, a participant in another
+ * region, logs it next, so that the decision survives a failover.
+ *
+ * <p>The deputy then sends DECIDE to the other participants of its own region, which lets them
+ * write their rows. That saves the coordinator a round trip between regions. Never blocks.
  */
 public record Deputy(Calls calls, Participant participant) {
   /**
@@ -31,6 +34,7 @@ public record Deputy(Calls calls, Participant participant) {
 
   private Step<Reply> tellRegion(Call.Delegate call, Reply.Done own) {
     TransactionCommand.Commit commit = call.command();
+    // In the deputy's command, `after` is the commit time.
     Call decide =
         new Call.Conclude(
             new TransactionCommand.Decide(commit.id(), Optional.of(commit.after())),

@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The network, timers and threads. No future completes exceptionally. */
+/**
+ * What the protocols of transactions need from their node: the network, timers and threads. No
+ * future completes exceptionally.
+ */
 public interface TransactionEnvironment {
   /**
-   * Sends a call to the leader of a partition, which is not this node. If a {@linkplain
-   * Call#isLogged logged} call was sent and not answered, the refusal has the kind UNKNOWN, and the
-   * call is not sent again.
+   * Sends a call to the leader of a partition, which is not this node. A {@linkplain Call#isLogged
+   * logged} call is one that can change a log. If such a call was sent and not answered, the
+   * refusal has the kind UNKNOWN, and the call is not sent again.
    */
   CompletableFuture<Outcome<Reply>> toLeader(
       RegionEntry region, int partition, Call call, TimeLimit deadline);
@@ -29,9 +32,13 @@ public interface TransactionEnvironment {
     work.run();
   }
 
-  /** Sends a proposal to the global directory. */
+  /**
+   * Proposes to the global directory that a transaction in doubt commits or aborts. The first
+   * proposal for a transaction becomes its outcome, the <b>ruling</b>.
+   */
   CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal);
 
+  /** Has the global directory forget the ruling of a transaction. */
   CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id);
 
   /**
@@ -58,6 +65,6 @@ public interface TransactionEnvironment {
     return disk();
   }
 
-  /** The level that all nodes have reached. */
+  /** The format level that all nodes have reached. */
   int formatLevel();
 }

@@ -33,9 +33,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends rows to the regions that become their holders because another region departs, as long as
  * this replica leads. For example, a table keeps two copies, and one of its holders is removed: a
- * third region must get the rows. Until the departure ends, such a region is a <b>learner</b>,
- * which gets changes but serves no reads. The leader passes over its rows, and puts those that
- * learners lack into the outbox. The log does not know how far it has come: another leader begins
+ * third region must get the rows. Until the departure ends, it is <b>pending</b>, and the third
+ * region is a <b>learner</b>, which gets changes but serves no reads.
+ *
+ * <p>In a <b>pass</b>, the leader reads all its rows step by step, and puts those that learners
+ * lack into the outbox. The log does not record how far a pass has come, so another leader begins
  * again.
  */
 public final class RowHandOver {
@@ -66,7 +68,14 @@ public final class RowHandOver {
     return new Task(departures, replica.metadata().identity());
   }
 
-  /** Proposes the next rows for the outbox, like {@code PeerCopier.next}. */
+  /**
+   * Proposes the next rows for the outbox. A pass waits while the cut of a failover may be open,
+   * because an heir refuses the failed region's versions meanwhile. It also waits if this region's
+   * own departure is sealed, which means that the other regions have no links to it any more.
+   *
+   * @return completes when the rows are in the outbox or were refused; call this method again then.
+   * Empty if there is nothing to do now
+   */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     Directory current = directory.get();
     List<Departure> pending = current.departures().stream().filter(Departure::isPending).toList();
@@ -103,10 +112,11 @@ public final class RowHandOver {
 
   /**
    * Wraps the rules that say which rows this partition's links send, so that a link waits while the
-   * node's directory is behind the log. A table with a limited number of copies waits if the
-   * directory lacks a departure, because it then lacks the learners, too. A table also waits if the
-   * directory lacks a stage of its relocation, or if its rows are picked by homes that may have
-   * moved.
+   * node's directory is behind the log. The answer {@code UNKNOWN_TABLE} makes the link wait.
+   *
+   * <p>A table with a limited number of copies waits if the directory lacks a departure, because it
+   * then lacks the learners, too. A table also waits if the directory lacks a stage of its
+   * relocation, or if its rows are picked by homes that may have moved.
    */
   public Residency waitingForDirectory(Residency residency) {
     return new Residency() {
@@ -161,8 +171,10 @@ public final class RowHandOver {
     private final Set<Source> sources = new HashSet<>();
     private final RowPass rows = new RowPass(replica, (metadata, row) -> choose(row));
     private final List<RowKey> chosen = new ArrayList<>();
+    /** The stored key up to which the rows are in the outbox; empty at the beginning. */
     private volatile Bytes position = Bytes.EMPTY;
 
+    /** The rows of one table with one home, which this region has to hand over. */
     private record Source(int table, Region home) {}
 
     Pass(Directory planned, Task task) {

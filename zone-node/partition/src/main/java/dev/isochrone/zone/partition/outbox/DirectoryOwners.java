@@ -13,8 +13,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides by a node's current directory which region sends a row whose home has changed, in a copy
- * of all rows. Thread-safe.
+ * Decides by a node's current directory which regions send a row to a peer that gets a copy of all
+ * rows. Thread-safe.
+ *
+ * <p>Normally the region that wrote a version sends it. If that region was removed, or a relocation
+ * has taken the row from it, the row's home does ({@code of}). A row that has moved is also sent by
+ * its other present and former homes, because the present home may be a new region that still lacks
+ * the row ({@code sendsMoved}).
  */
 public record DirectoryOwners(Supplier<Directory> directory) implements PeerCopier.Owners {
   @Override

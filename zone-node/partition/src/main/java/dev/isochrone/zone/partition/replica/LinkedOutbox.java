@@ -30,11 +30,16 @@ import java.util.function.Supplier;
 /**
  * The outbox as links see it, and the receiver of what links learn about their peers. Thread-safe.
  *
- * <p>The outbox numbers its changes by <b>sequence</b>, but links use <b>positions</b>: the
- * sequence plus an offset from the partition's {@link Lineage}. The offset is 0 until the partition
- * continues after a loss of changes. It then jumps, so that a peer never takes a new change for a
- * lost one with the same number. Each peer has its own view, which adds the rows of its copy of all
- * rows, and checks the peer's frontier for signs of such a loss.
+ * <p>A partition that starts from older disks has a <b>loss</b>: it lacks changes that peers have
+ * already applied. The outbox numbers its changes by <b>sequence</b>, but links use
+ * <b>positions</b>: the sequence plus an offset from the partition's {@link Lineage}. The offset is
+ * 0 until the partition continues after a loss. It then jumps, so that a peer never takes a new
+ * change for a lost one with the same number. That jump is a <b>renumbering</b>.
+ *
+ * <p>A peer that is new, or lacks changes that were trimmed from the outbox, gets a <b>copy</b> of
+ * all rows, which travels through the outbox too. Each peer has its own view, which adds the rows
+ * of its copy, and checks the peer's frontier for signs of a loss. A view that names {@code
+ * HlcTimestamp.MIN} as its closed timestamp promises nothing; it "closes no time".
  */
 public final class LinkedOutbox implements PeerAckListener {
 
@@ -210,6 +215,10 @@ public final class LinkedOutbox implements PeerAckListener {
           freeze(metadata, isWithheld));
     }
 
+    /**
+     * The freeze to send. It is <b>withheld</b> while this partition may run on older disks: its
+     * time is then one that no frontier reaches.
+     */
     private static Freeze freeze(PartitionMetadata metadata, boolean isWithheld) {
       Freeze freeze = metadata.parts().freeze();
       return isWithheld ? freeze.withheld() : freeze;
@@ -229,10 +238,13 @@ public final class LinkedOutbox implements PeerAckListener {
     }
 
     /**
-     * Compares the peer's frontiers with the times that this log has closed. A frontier in a gap of
-     * the log proves that the disks went back, and is logged as a loss. A frontier after the last
-     * closed time proves nothing, because a new leader may not have applied its whole log yet; the
-     * peer then stays unverified.
+     * Compares the peer's frontiers with the times that this log has closed, and returns whether
+     * the link may open. A <b>gap</b> is a period that the log has skipped at a start. A frontier
+     * in a gap proves that the disks went back, and is logged as a loss. The loss is too old if
+     * other regions may have forgotten deletions that happened since the gap began.
+     *
+     * <p>A frontier after the last closed time proves nothing, because a new leader may not have
+     * applied its whole log yet; the peer then stays unverified.
      */
     @Override
     public boolean verifyFrontier(Inbox.Applied applied) {
@@ -271,8 +283,10 @@ public final class LinkedOutbox implements PeerAckListener {
     }
 
     /**
-     * A peer may lack such rows if it has restarted, and its frontier is before the split or merge.
-     * Once a later time has reached the peer, this check has already been made.
+     * Whether the peer may lack rows that this partition got by a split or merge, and that
+     * therefore never were in this outbox. It may if it has restarted, perhaps from older disks,
+     * and its frontier is before the split or merge. Once a later time has reached the peer, this
+     * check has already been made.
      */
     @Override
     public boolean mayLackInheritedRows(Inbox.Applied applied) {

@@ -23,12 +23,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the sweepers of a node's partitions on one thread, which pauses between steps. */
+/**
+ * Runs the <b>sweepers</b> of a node's partitions on one thread, which pauses between steps. While
+ * this node leads a partition, its sweeper removes old tombstones and conflict records, a few in
+ * each step.
+ */
 public final class RetentionThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionThread.class);
   private static final Duration STEP = Duration.ofMillis(500);
 
-  /** After each step, the sweepers that are behind take turns for this long. */
+  /**
+   * After each step, the sweepers that have much left to remove take turns with extra steps for
+   * this long.
+   */
   private static final Duration CATCH_UP_MAX = Duration.ofMillis(250);
 
   private final Supplier<? extends Collection<? extends Replica>> replicas;

@@ -22,14 +22,21 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Collects the row changes of one command, to apply all of them or none. Later parts of the command
+ * Collects the row changes of one command, to apply all of them or none: nothing is stored before
+ * {@code apply}, and a caller that refuses the command drops the set. Later parts of the command
  * already read the collected changes. Only the apply thread may use it.
+ *
+ * <p>Besides new versions of rows, the set holds what goes with them: changes of the history,
+ * conflict records, and changes for the outbox.
  */
 public final class RowChangeSet {
   /** A changed row and the row that it replaces in the store. */
   private record RowChange(StoredRow row, Optional<StoredRow> replaced, RowObserver.Cause cause) {}
 
-  /** New rows with ascending keys; see {@link NewRows}. */
+  /**
+   * Many new rows of one table, with ascending keys. They are checked and stored together, which is
+   * faster than one by one; see {@link NewRows}.
+   */
   private record Block(List<KeyedRow> rows, RowObserver.Cause cause) {
     Optional<StoredRow> find(StoredKey key) {
       int position =
@@ -61,6 +68,9 @@ public final class RowChangeSet {
   /** Empty for a record that is removed. */
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
 
+  /**
+   * Each function creates its change from the sequence that the outbox assigns in {@code apply}.
+   */
   private final List<LongFunction<Change>> outboxChanges = new ArrayList<>(2);
 
   private final List<KeyedRow> erasures = new ArrayList<>();
@@ -167,7 +177,10 @@ public final class RowChangeSet {
     historyChanges.add(history -> history.raiseFloor(key.tableId(), upTo));
   }
 
-  /** Notes that this region may have applied a version that never was the row at its heir. */
+  /**
+   * Tells the history of a late write. This region may have applied that version, although it never
+   * was the row at the heir, so reads of the past must not show it.
+   */
   void noteLateVersion(ConflictRecord late, HlcTimestamp at) {
     historyChanges.add(history -> history.onLateVersion(late, at));
   }
@@ -195,7 +208,8 @@ public final class RowChangeSet {
 
   /**
    * Stores a conflict record, which may be of any region's version, and sends it to the peers as it
-   * is. Does nothing if an heir has completed that write; see {@link CompletedWrites}.
+   * is. Does nothing if the write is not lost, because an heir has written it again to complete a
+   * failed region's commit; see {@link CompletedWrites}.
    */
   void shareConflict(ConflictRecord conflict) {
     if (!new CompletedWrites(rows).refutes(conflict)) {
@@ -214,7 +228,10 @@ public final class RowChangeSet {
                 .orElse(conflict)));
   }
 
-  /** Removes an undecided record. */
+  /**
+   * Removes an undecided record: this region has seen the version lose, but the version's own
+   * region has not confirmed the loss.
+   */
   void removeConflict(ConflictId id) {
     conflicts.put(id, Optional.empty());
   }

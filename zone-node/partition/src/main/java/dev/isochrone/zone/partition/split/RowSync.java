@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies the rows of some slots from one partition, the <b>giver</b>, to another, the <b>taker</b>,
  * while the giver still serves them. It runs on the taker's leader, reads this node's replica of
- * the giver, and makes the SYNC steps that the leader proposes. Used by one thread; blocks on the
- * disk.
+ * the giver, and makes the SYNC steps that the leader proposes to the taker's log. Used by one
+ * thread; blocks on the disk.
+ *
+ * <p>Once the copy has caught up, the <b>hand-over</b> begins: the giver logs GIVE, and stops
+ * serving the slots. They pause until the taker has the remaining rows, so few rows should remain.
  *
  * <p>A <b>walk</b> compares the flushed files of both stores in key order, and logs what differs.
  * Meanwhile, the giver's store reports the keys that it flushes. A <b>round</b> copies those of
@@ -33,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   catch up   flushed keys, in rounds                 the giver has flushed GIVE, and no key is left
  * </pre>
  *
- * <p>Each step has a unique <b>token</b>, and names the token of the step before it. If the taker
- * has an unexpected token, another leader's steps came in between, and the copy begins again.
+ * <p>Each step has a unique <b>token</b>, and names the token of the step before it. The taker's
+ * metadata keeps the token of its last applied step as {@code adopted}. If that token is
+ * unexpected, another leader's steps came in between, and the copy begins again.
  *
  * <p>Invariant: before the position of the walk, the taker has each entry as the giver's engine has
  * it, unless its key waits for a round or was <b>missed</b>. Keys are missed if the giver flushes
@@ -56,6 +60,7 @@ public final class RowSync implements AutoCloseable {
   private final List<SlotRange> slots;
   private final Supplier<Bytes> tokens;
   private @Nullable Attempt attempt;
+  /** The number of walks that have ended with missed keys. */
   private int misses;
 
   /** The state of one walk, and of the rounds that belong to it. */

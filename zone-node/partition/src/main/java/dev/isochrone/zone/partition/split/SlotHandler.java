@@ -16,7 +16,15 @@ import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Owns the progress of splits and merges. Only the apply thread may use it. */
+/**
+ * Applies the steps of splits and merges to a partition, and owns their progress. Only the apply
+ * thread may use it.
+ *
+ * <p>One partition gives slots away with the step GIVE, after which their rows don't change, and
+ * another partition takes them. In a split, the taker is a new partition, the <b>child</b>. The
+ * step FORK creates it from the parent's files, so no rows are copied. This class applies FORK
+ * itself, and leaves the other steps to {@link SplitApplier}.
+ */
 public final class SlotHandler {
 
   /**
@@ -45,6 +53,7 @@ public final class SlotHandler {
   private final PartitionRows rows;
   private final OutboxAppender outbox;
   private final SessionTable sessions;
+  /** Takes the records of open transactions that a step copies from the other partition. */
   private final Consumer<StoredRecord> transactions;
   private final Loader loader;
   private final Children children;
@@ -77,6 +86,7 @@ public final class SlotHandler {
   }
 
   ApplyResult split(SlotCommand.Split command) {
+    // GIVE has no effect while transactions are prepared here.
     if (command.step() instanceof SplitStep.Give && state.hasPrepares()) {
       return ApplyResult.Acknowledged.NOTED; // The leader prepares no more, and proposes it again.
     } else if (command.step() instanceof SplitStep.Fork fork) {

@@ -40,9 +40,25 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Applies the commands of two-phase commit. It stores each prepare, verdict, intent and promise as
- * its command with that command's time. Apply never waits: a command that meets a lock is refused.
- * Only the apply thread may use it.
+ * Applies the commands of two-phase commit to one partition. Apply never waits: a command that
+ * meets a lock is refused. Only the apply thread may use it.
+ *
+ * <p>One participant of a transaction is its <b>primary</b>, which commits first. In a commit over
+ * several regions, a participant in another region, the <b>deputy</b>, commits next. The handler
+ * keeps these records, each stored as its command with that command's time:
+ * <ul>
+ * <li>A <b>prepare</b> has locks, and writes that wait for the decision. A transaction may prepare
+ * in several numbered <b>parts</b>. A <b>hold</b> is a prepare without writes that locks a whole
+ * table.
+ * <li>A <b>verdict</b> at the primary or the deputy says that the transaction has committed. It
+ * stays until {@code forget}.
+ * <li>An <b>intent</b> is a standby's copy of the writes to another region, from which the standby
+ * can complete them after a failover. It stays until {@code forget}.
+ * <li>A <b>promise</b> says that the primary or the deputy has asked the directory to decide,
+ * because its partner is silent. A deputy then ignores a COMMIT. It stays until {@code release}.
+ * </ul>
+ *
+ * <p>The result NOTED says that a command was taken, but has no time to report.
  */
 public final class TransactionHandler {
   private static final CommandCodec CODEC = new CommandCodec(List.of(TransactionCommand.KINDS));
@@ -57,7 +73,10 @@ public final class TransactionHandler {
   private final RowApplier rows;
   private final OpenTransactions open;
 
-  /** The rows that each prepare has read, by the prepare's time. A restart loses them. */
+  /**
+   * The rows that each prepare has read, by the prepare's time, so that writing them at the commit
+   * needs no second read. A restart loses them, and they are read again.
+   */
   private final Map<HlcTimestamp, PartitionRows.Lookup> keptRows = new HashMap<>();
 
   /** Fills {@code open} with the records of the store. */
@@ -297,6 +316,12 @@ public final class TransactionHandler {
     return new ApplyResult.At(state.commandAt());
   }
 
+  /**
+   * Stores a record of a transaction.
+   *
+   * @param number tells the transaction's records apart: a prepare's part, {@code FIRST_INTENT}
+   * plus an intent's part, {@code PROMISE} or {@code VERDICT}
+   */
   private void store(TransactionId id, int number, Command command) {
     Bytes body = new ByteWriter().hlc(state.commandAt()).raw(command.encode()).toBytes();
     rows.rows().add(new StoredRecord(Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, number), body));

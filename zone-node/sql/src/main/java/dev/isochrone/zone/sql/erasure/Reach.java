@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
 /**
  * The tables and views that an erasure in one table, the root, can change. It follows the foreign
  * keys from parents to children. A child is either erased too, or <b>detached</b>: it stays, and no
- * longer refers to the parent. Pure.
+ * longer refers to the parent. An <b>other owner</b> is a role other than the one that owns the
+ * root. Pure.
  *
- * @param isInDomain whether this region may hold rows of a table
+ * @param isInDomain whether this region may hold rows of a table, by its residency domain
  * @param erasesOthers whether the children in tables of other owners are erased, whatever their
  * foreign keys say
  */
@@ -57,6 +58,10 @@ public record Reach(
         : Optional.empty();
   }
 
+  /**
+   * What the erasure does to the children of a foreign key. {@code CASCADE} erases them, and {@code
+   * SET_NULL} and {@code SET_DEFAULT} detach them. {@code NO_ACTION} means that nothing was chosen.
+   */
   Action actionOf(Reference reference) {
     return erasesOthers && reference.hasOtherOwnerThan(root)
         ? Action.CASCADE
@@ -118,6 +123,10 @@ public record Reach(
     return view.materialization().orElseThrow().definition().isPopulated();
   }
 
+  /**
+   * The materialized views that read the changed tables, also through other views. If the root's
+   * rows lie in several residency domains, the views that this region may not hold are left out.
+   */
   private List<Table> allViews() {
     Set<Table> stale = changed();
     List<Table> views = new ArrayList<>();
@@ -130,6 +139,7 @@ public record Reach(
     return views;
   }
 
+  /** The tables that a materialized view reads; empty for any other table. */
   public Set<Table> sourcesOf(Table table) {
     return table
         .materialization()

@@ -36,7 +36,6 @@ import java.util.stream.Collectors;
  * <b>keepers</b>, the nodes that store claims and vote on requests, and counts the votes.
  *
  * <p>A lock passes these calls:
- *
  * <ol>
  * <li>{@code ask} sends a <b>bid</b>: a request that the owner may take if no keeper objects.
  * <li>{@link #take} turns a bid without objections into a held mode.
@@ -44,11 +43,13 @@ import java.util.stream.Collectors;
  * <li>{@link #keepOnly} releases modes, or withdraws the request.
  * </ol>
  *
- * <p>A weak mode, as ordinary reads and writes take it, needs only this node's keeper. So a strong
- * request for a table must ask every node that may have weak locks: the nodes of the table's homes,
- * and its <b>guests</b>, which use the table from other regions. It needs a majority of each home,
- * and <b>skips</b> the other nodes if they are silent. A claim that has skipped a node is a
- * <b>fence</b>: leaders refuse that node's writes to the table.
+ * <p>Ordinary reads and writes take <b>weak</b> modes, which need only this node's keeper. All
+ * other modes are <b>strong</b>. So a strong request for a table must ask every node that may have
+ * weak locks: the nodes of the table's homes, and its <b>guests</b>, which use the table from other
+ * regions. A claim <b>concerns</b> these nodes. It needs a <b>quorum</b>, which for a table is a
+ * majority of each home, and <b>skips</b> the other nodes if they are silent. A claim that has
+ * skipped a node is a <b>fence</b>: leaders refuse that node's writes to the table. That is
+ * unrelated to the fence of a home version.
  *
  * <p>One thread at a time may change a claim. Thread-safe; never blocks.
  */

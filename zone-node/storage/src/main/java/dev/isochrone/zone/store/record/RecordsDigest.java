@@ -16,9 +16,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The part of a partition's digest that is not in runs: that of the records in {@link
- * LockKeyspace}. It is stored separately, so that the verification of a checkpoint notices a
- * missing record of these without reading the rows. A store has it from its first flush into runs
+ * The part of a partition's digest that is not in runs. The <b>digest</b> is a sum of hashes of the
+ * partition's content. Rows and conflict records are in runs, but the records of open transactions
+ * ({@link LockKeyspace}) are not.
+ *
+ * <p>This part is stored separately, so that the verification of a checkpoint notices a missing
+ * record of a transaction without reading the rows. A store has it from its first flush into runs
  * on.
  */
 public final class RecordsDigest {
@@ -53,7 +56,7 @@ public final class RecordsDigest {
     return store.get(ColumnFamily.DIGESTS, KEY).map(RecordsDigest::decode);
   }
 
-  /** Stores the digest that results from writing these records. */
+  /** Returns the change that stores the digest which results from writing these records. */
   public static KvChange after(
       KvSnapshot store, Function<RecordKeyspace, Collection<StoredRecord>> written) {
     Digest sum = read(store).orElseGet(() -> compute(store));

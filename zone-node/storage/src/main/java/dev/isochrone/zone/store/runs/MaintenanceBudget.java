@@ -6,7 +6,14 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shares a disk among the merges, scrubs and conversions of a node's stores. Thread-safe. */
+/**
+ * Shares a disk among the background work of a node's stores. Thread-safe.
+ * <ul>
+ * <li>A <b>merge</b> rewrites runs, and needs free space for its result.
+ * <li>A <b>scrub</b> reads all runs of a store to find damage. All scrubs share one read rate.
+ * <li>A <b>conversion</b> moves the rows of an earlier release into runs. The stores take turns.
+ * </ul>
+ */
 public final class MaintenanceBudget {
   /** Enough for more than a terabyte a day. */
   private static final long SCRUB_BYTES_PER_SECOND = 16L << 20;
@@ -20,6 +27,7 @@ public final class MaintenanceBudget {
 
   @GuardedBy("this") private long reservedBytes;
 
+  /** When a scrub was last allowed to read. The pause of all scrubs begins then. */
   @GuardedBy("this") private long scrubStepMillis;
 
   @GuardedBy("this") private long scrubPauseMillis;
@@ -90,6 +98,7 @@ public final class MaintenanceBudget {
     return store.equals(converting);
   }
 
+  /** Lets another store convert, if this store has the turn from {@code tryConvert}. */
   synchronized void endTurn(Maintenance store) {
     if (store.equals(converting)) {
       converting = null;

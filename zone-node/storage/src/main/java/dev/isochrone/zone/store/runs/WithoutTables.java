@@ -17,8 +17,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of Xodus without the tables that were cleared during a conversion. To delete their
- * rows there would take a transaction of unbounded size.
+ * A snapshot of Xodus that hides the rows and conflict records of some tables. Earlier releases
+ * stored rows in Xodus, an embedded database, and a <b>conversion</b> copies them into runs while
+ * the store serves. If a table is cleared meanwhile, its rows stay in Xodus, because deleting them
+ * would take a transaction of unbounded size.
+ *
+ * @param tables the ids of the cleared tables
  */
 record WithoutTables(KvSnapshot all, Set<Integer> tables) implements KvSnapshot {
   static KvSnapshot of(KvSnapshot all, Set<Integer> tables) {
@@ -59,6 +63,7 @@ record WithoutTables(KvSnapshot all, Set<Integer> tables) implements KvSnapshot 
           if (!isSkipped(family, entry.key())) {
             return entry;
           }
+          // Keys begin with the id of their table, so this jumps to the next table.
           entries = all.from(family, new ByteWriter().u32(tableOf(entry.key()) + 1).toBytes());
         }
         return endOfData();
