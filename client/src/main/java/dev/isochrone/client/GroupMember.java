@@ -34,7 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a consumer group, which reads its share of the shards of the group's feed.
+ * A member of a consumer group: one of several clients that share the work of reading a feed. The
+ * group divides the feed into <b>shards</b>, and stores in a table of its own the <b>position</b>
+ * up to which each shard is consumed. A member reads its share of the shards.
  *
  * <pre>{@code
  * try (GroupMember member = client.feedGroups().join("mailer")) {
@@ -121,7 +123,7 @@ public final class GroupMember implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(GroupMember::newThread);
   private final ExecutorService readers;
 
-  /** In the order of their starts, so that no shard starves. */
+  /** The reads by shard, in the order of their starts, so that no shard starves. */
   private final Map<Integer, Read> reads = new LinkedHashMap<>();
 
   private final Map<Integer, Feed> idleFeeds = new HashMap<>();
@@ -133,6 +135,7 @@ public final class GroupMember implements AutoCloseable {
   private final Map<Integer, Position> ended = new HashMap<>();
 
   private volatile Set<Integer> shards = Set.of();
+  /** When this member stops showing signs of life, unless it polls again. */
   private volatile TimeLimit nextPoll;
 
   private GroupMember(IsochroneClient client, GroupTable group) throws RefusedException {

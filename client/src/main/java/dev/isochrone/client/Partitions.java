@@ -83,6 +83,10 @@ public final class Partitions {
         SplitWire::fromProto);
   }
 
+  /**
+   * Sends a split with its number, which counts the region's splits. The request for a number that
+   * is taken already begins no new split, and reports on the existing one.
+   */
   private PartitionSplit send(Region region, int partition, long number, boolean isDryRun)
       throws RefusedException {
     return client.askRegion(

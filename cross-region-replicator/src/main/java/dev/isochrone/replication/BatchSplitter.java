@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Splits a batch by slot into parts for partitions. */
+/**
+ * Splits a batch of changes from another region into <b>parts</b>: one smaller batch for each
+ * partition of this region, with the changes of that partition's slots.
+ */
 final class BatchSplitter {
   /** Partition of rows without a slot. This release does not split range-partitioned tables. */
   private static final int SLOTLESS = 0;

@@ -2,7 +2,11 @@ package dev.isochrone.replication;
 
 import dev.isochrone.model.row.ChangeBatch;
 
-/** An action that {@link LinkSender} asks its driver to perform, in the given order. */
+/**
+ * An action that {@link LinkSender}, the state machine that sends a partition's outbox to one peer,
+ * asks its driver to perform, in the given order. A <b>session</b> is the number of one stream to
+ * the peer. A <b>sequence</b> numbers a change in the outbox.
+ */
 public sealed interface SenderAction {
   /** Open a stream to the peer and send {@link Hello}. */
   record Open(long session) implements SenderAction {}

@@ -7,8 +7,9 @@ public interface PhysicalClock {
   long millis();
 
   /**
-   * The latest time that it may be now, for computing how old something is. It differs from {@link
-   * #millis} while a clock does not know yet whether a step of the system's clock was right.
+   * The latest time that it may be now, for computing how old something is. Usually that is {@link
+   * #millis}. It can be later for a clock that has seen the system's clock jump, and does not know
+   * yet whether the jump was right.
    */
   default long latestMillis() {
     return millis();

@@ -19,14 +19,14 @@ import java.util.OptionalLong;
 /**
  * The status of one partition replica.
  *
- * @param partition of the node's region
+ * @param partition its id in the node's region
  * @param closed the closed timestamp: no later local write of the partition is at or below it
- * @param arrived progress of the changes from each other origin partition
+ * @param arrived progress of the changes from each partition of the other regions
  * @param rows live rows by table and origin region
  * @param digest 16 bytes over all newest versions; equal on all replicas that have applied the same
  * log position
- * @param sessionDigest a digest of the write sessions, also equal at equal positions; empty if the
- * node is of the first release
+ * @param sessionDigest a digest of the write sessions, by which a partition recognizes a client's
+ * repeated write. It is also equal at equal positions; empty if the node is of the first release
  */
 public record ReplicaStatus(
     int partition,
@@ -194,7 +194,8 @@ public record ReplicaStatus(
   }
 
   /**
-   * The store on disk, and the state that the replica last fetched from another one.
+   * The store on disk, and the state that the replica last fetched from another replica. A replica
+   * fetches the whole state if the log no longer has the entries that it lacks.
    *
    * @param storedBytes approximate size of rows and changes
    * @param receivedBytes what has arrived of the fetched state; 0 if there was none

@@ -1,8 +1,10 @@
 package dev.isochrone.wire.failover;
 
 /**
- * The writes of one commit to one table. A plain write is a commit, too.
+ * The number and the latest time of one commit's writes to one table. The preview of a failover
+ * uses them to show which writes of the failed region would be lost. A plain write is a commit,
+ * too.
  *
- * @param commit a hash that is the same in all partitions and regions
+ * @param commit a hash that identifies the commit, and is the same in all partitions and regions
  */
 public record CommitWrites(long commit, int tableId, UnreceivedWrites.Writes writes) {}

@@ -108,6 +108,11 @@ final class AuditExportCommand extends Subcommand {
     return logs.exitCode(report).number();
   }
 
+  /**
+   * The digest of the row that {@code --key} names; empty without that option. Audit records name a
+   * row only by a hash with their node's secret. Each node computes that hash from this digest, so
+   * the key itself is not sent.
+   */
   private Bytes keyDigest(IsochroneClient client) throws InputException, RefusedException {
     if (table == null || key == null) {
       return Bytes.EMPTY;

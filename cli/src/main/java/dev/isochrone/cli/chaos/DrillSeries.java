@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the drills of one {@code chaos run}, cluster by cluster, and records their results. Results
- * on an existing cluster are not recorded, because its servers may be of any build.
+ * Runs the drills of one {@code chaos run}, cluster by cluster, and records their results. A
+ * <b>drill</b> is a test of a cluster under faults. A cluster that this command has created is its
+ * <b>own</b>; the drills on it pass only if its disks pass a check at the end, too. Results on an
+ * existing cluster are not recorded, because its servers may be of any build.
  */
 final class DrillSeries {
   private final DrillRunner runner;

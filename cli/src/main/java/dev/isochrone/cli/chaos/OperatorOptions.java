@@ -32,7 +32,12 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** The options and the flow of {@code chaos soak --operator}. */
+/**
+ * The options and the flow of {@code chaos soak --operator}, a test that runs random administrative
+ * commands and faults on a new cluster while clients use it. The test plays rounds. Each round has
+ * one main <b>story</b>, a sequence of commands and faults such as an upgrade, and side stories
+ * that overlap with it.
+ */
 final class OperatorOptions {
   @Option(
       names = "--operator",

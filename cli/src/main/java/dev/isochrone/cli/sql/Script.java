@@ -23,7 +23,9 @@ final class Script {
   private static final Pattern ESCAPE_OR_QUOTE = Pattern.compile("\\\\.|''|'");
 
   private final BufferedReader in;
+  /** The text of the statement so far. */
   private final StringBuilder statement = new StringBuilder();
+  /** The input line that is being read. Its text before {@code position} is consumed. */
   private String line = "";
   private int position;
 
@@ -56,6 +58,7 @@ final class Script {
           // A longer match is an escape or a doubled quote, and does not end the string.
           while (copyTo(ESCAPE_OR_QUOTE).length() > 1) {}
         }
+        // A quote or dollar quote ends at the next occurrence of the same token.
         default -> copyTo(Pattern.compile(Pattern.quote(token)));
       }
     }

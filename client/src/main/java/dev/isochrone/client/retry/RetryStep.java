@@ -4,7 +4,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Refusal;
 import java.time.Duration;
 
-/** The next step of a request. */
+/** What the client does next with a request that it is sending or retrying. */
 public sealed interface RetryStep {
   /** Send the request to this server now. */
   record Send(Endpoint server) implements RetryStep {}
@@ -19,8 +19,8 @@ public sealed interface RetryStep {
   record RefreshDirectory(Endpoint preferredServer, Refusal refusal) implements RetryStep {}
 
   /**
-   * The session expired before the write took effect. Send the write to this server again in a new
-   * session.
+   * The write's session, by which a partition recognizes a repeated write, expired before the write
+   * took effect. Send the write to this server again in a new session.
    */
   record RenewSession(Endpoint server) implements RetryStep {}
 

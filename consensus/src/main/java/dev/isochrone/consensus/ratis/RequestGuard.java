@@ -8,11 +8,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
-/** Sees a leader's requests before Ratis does, and may correct them. */
+/**
+ * The base of the gRPC interceptors that see a Raft leader's requests to this member before Ratis
+ * does. Subclasses work around faults of Ratis, and may correct a request.
+ */
 abstract class RequestGuard implements ServerInterceptor {
   /** Returns the request for Ratis: the same object, unless it needs a correction. */
   abstract AppendEntriesRequestProto onAppend(AppendEntriesRequestProto append);
 
+  /** Sees a leader's request to install a snapshot of the state. It can't change that request. */
   void onInstall(InstallSnapshotRequestProto install) {}
 
   @Override

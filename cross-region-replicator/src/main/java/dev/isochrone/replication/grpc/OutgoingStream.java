@@ -40,7 +40,7 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
 
   /**
    * Sending a batch below this size never blocks a link, even if links with backlogs have filled
-   * the stream's buffer. Only its credits limit such a link.
+   * the stream's buffer. Only the link's own flow control, its credits, limits such a link.
    */
   private static final int SMALL_BATCH_BYTES = 4 << 10;
 
@@ -143,6 +143,10 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
     final long number;
     final Hello hello;
     final LinkTransport.Listener listener;
+    /**
+     * The leader that the peer's last refusal has named. The selector of servers learns of it when
+     * the link ends.
+     */
     Optional<NodeId> namedLeader = Optional.empty();
 
     Link(long number, Hello hello, LinkTransport.Listener listener) {

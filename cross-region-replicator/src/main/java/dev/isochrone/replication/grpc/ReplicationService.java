@@ -31,8 +31,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC service for replication. It accepts links from other regions, and batch parts that other
- * nodes of this region received for partitions led here. Never blocks.
+ * The gRPC service for replication. Never blocks.
+ *
+ * <p>{@code link} accepts the streams of other regions. The node that receives a batch of changes
+ * splits it into <b>parts</b>, one for each partition that has rows in it. With {@code deliver},
+ * other nodes of this region pass such a part to a partition led here. With {@code advance}, they
+ * tell the partitions without rows in a batch to move their cursors past it.
  */
 public final class ReplicationService extends ReplicationGrpc.ReplicationImplBase
     implements AutoCloseable {

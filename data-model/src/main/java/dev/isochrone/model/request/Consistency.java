@@ -35,6 +35,10 @@ public enum Consistency {
    * ReadLevel#regions} says how many.
    */
   REGIONS(6),
+  /**
+   * Like {@link #STRONG}, provided that the nodes' clocks stay within their bounds. The leader of
+   * the home partition serves the read without first asking a majority.
+   */
   LEASED(7),
   /**
    * A nearby replica serves the rows as they were at the latest moment up to which it has all

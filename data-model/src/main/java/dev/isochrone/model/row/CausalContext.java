@@ -9,9 +9,13 @@ import java.util.TreeMap;
 
 /**
  * What the writer of a version had seen of the row: for each origin, all versions up to and
- * including a time. The context covers the versions that the write replaced, but not the write's
- * own stamp. Versions of rows with a home region are totally ordered, so their context names only
- * failed regions, and a home whose start is unverified.
+ * including a time. It is a version vector: two versions of a multi-master row are concurrent if
+ * neither's context covers the other's stamp. The context covers the versions that the write
+ * replaced, but not the write's own stamp.
+ *
+ * <p>Versions of rows with a home region are totally ordered, so their context is usually empty. It
+ * names only regions whose writes the writer may lack: failed regions, and a home that has started
+ * and not yet verified that its disks are its newest.
  *
  * @param upTo for each origin, the time up to which the writer had seen all versions
  */

@@ -17,8 +17,9 @@ public record Ruling(HlcTimestamp time) {
   }
 
   /**
-   * Asks the directory to record a ruling, unless the transaction has one. The two numbers make
-   * sure that the directory has not had another ruling for it, and forgotten that.
+   * Asks the directory to record a ruling, unless the transaction has one. The directory might have
+   * had another ruling for the transaction, and have dropped it or lost it in a restore. The two
+   * numbers keep it from deciding a second time then.
    *
    * @param drops the number of dropped rulings in an earlier answer. If a ruling was dropped since,
    * nothing is recorded

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The drop of a table that is kept for its window of history, so that it can be undropped, and a
- * backup can read its last changes.
+ * Says that a table was dropped, and when. The cluster keeps such a table under another name for
+ * its window of history, so that it can be undropped, and a backup can read its last changes.
  *
  * @param name the name that the table had
  */
@@ -14,7 +14,7 @@ public record Dropped(TableName name, HlcTimestamp at) {
   /** Tables are kept in this namespace, which the directories of clients lack. */
   public static final String NAMESPACE = "isochrone_dropped";
 
-  /** The number of tables that a cluster keeps at format level 3. */
+  /** The most dropped tables that a cluster keeps at format level 3. Later levels keep more. */
   public static final int TABLES_MAX = 100;
 
   /** The end of a table that is kept until after a failback, which has not happened yet. */

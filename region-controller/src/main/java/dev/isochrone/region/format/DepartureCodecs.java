@@ -8,7 +8,10 @@ import dev.isochrone.region.departures.DepartureCommand;
 import dev.isochrone.region.directory.DepartureRecord;
 import dev.isochrone.region.directory.DepartureRecords;
 
-/** Encodes the departures of regions. */
+/**
+ * Encodes and decodes the departures of regions: the directory's records of regions that are
+ * leaving the cluster, are lost, or were removed.
+ */
 final class DepartureCodecs {
   private DepartureCodecs() {}
 

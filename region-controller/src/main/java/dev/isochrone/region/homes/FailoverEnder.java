@@ -124,6 +124,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     returnedAt.keySet().retainAll(hasFollowed.getAndSet(false) ? Set.of() : versions.returning());
     for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
+      // The heirs have not finished the cut of this failover yet.
       if (versions.openCut(region).isPresent()) {
         continue;
       }
@@ -169,7 +170,8 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   /**
    * Says which serving region has commits that did not wait for the failed region, and that would
    * be lost if the failed region inherited now. It asks about all regions and then takes the first,
-   * because each question sets a barrier in {@link EarlierCommits}.
+   * because a question can set the <b>barrier</b> of its region in {@link EarlierCommits}: the time
+   * up to which the failed region must have that region's transactions.
    */
   private Optional<String> findUnresolved(
       Directory directory, Region failed, List<NodeStatus> nodes) {
@@ -216,7 +218,10 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
         .findFirst();
   }
 
-  /** The regions that are neither lost nor failed over. With version 1, any failover counts. */
+  /**
+   * The regions that are neither lost nor failed over. {@code isForced} tests for an open failover
+   * at a home version or later, so with version 1 it finds any open failover.
+   */
   private static List<RegionEntry> serving(Directory directory) {
     return DepartureCalls.survivors(directory).stream()
         .filter(region -> !directory.overrides().versions().isForced(region.region(), 1))

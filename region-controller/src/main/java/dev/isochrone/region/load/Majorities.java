@@ -18,13 +18,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows of one table that are mostly written from one region other than their home. A
- * region has the <b>majority</b> if it makes at least the table's {@code majorityPercent} of the
- * writes. Nodes report samples, so each count has the writes that they observed, and the estimated
- * number that these stand for.
+ * Finds the rows of one table that are mostly written from one region other than their home, so
+ * that they can move there. A region has the <b>majority</b> if it makes at least the table's
+ * {@code majorityPercent} of the writes. Nodes report samples, so each count has the writes that
+ * they observed, and the estimated number that these stand for. Reports name a set of rows by its
+ * <b>token</b>, a keyed hash.
  *
- * <p>It counts in quarters of the table's period. A majority lasts while every quarter has it, so a
- * burst or a change of direction ends it. Not thread-safe.
+ * <p>It counts in quarters of the table's period, the time for which a majority must last before
+ * rows move. A majority lasts while every quarter has it, so a burst or a change of direction ends
+ * it. Not thread-safe.
  */
 final class Majorities {
   private static final int QUARTERS = 4;
@@ -60,6 +62,7 @@ final class Majorities {
 
     // The majority of the quarters before it.
     @Nullable Region region;
+    /** When the first quarter with this region's majority ended. */
     long since;
     final Deque<Quarter> quarters = new ArrayDeque<>();
   }

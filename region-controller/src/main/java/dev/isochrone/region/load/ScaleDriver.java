@@ -14,11 +14,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks the nodes what they use while this controller leads their region, and publishes the advice
- * of the {@link ScalePolicy}. One thread calls {@link #advance}, which never blocks.
+ * Asks the nodes which resources they use while this controller leads their region, and publishes
+ * the advice of the {@link ScalePolicy} on how many nodes each zone needs. One thread calls {@link
+ * #advance}, which never blocks.
  */
 public final class ScaleDriver {
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+  /**
+   * The nodes are asked at least this many times within {@code outAfter}, the time for which all
+   * reports must ask for more nodes before the advice rises.
+   */
   private static final int ROUNDS_MIN = 4;
 
   private final RegionNodes nodes;
@@ -29,6 +34,7 @@ public final class ScaleDriver {
   private final long intervalNanos;
 
   private long askedNanos;
+  /** The answers to the question that is under way; empty between questions. */
   private Optional<CompletableFuture<Map<NodeId, NodeUsage>>> reports = Optional.empty();
 
   public ScaleDriver(

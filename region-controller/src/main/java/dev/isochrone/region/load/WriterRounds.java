@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Passes the nodes' reports of their writes on to the {@link FollowPolicy}. A <b>round</b> is one
- * question to all nodes. It counts only if every node has answered, and not long ago.
+ * Passes the nodes' reports of their writes on to the {@link FollowPolicy}, which counts them over
+ * time to decide which rows move to the region that writes them. A <b>round</b> is one question to
+ * all nodes. It counts only if every node has answered, and not long ago.
  *
  * <p>Each report continues where the node's last one ended. A round that fails is repeated from the
  * same point, so a lost answer leaves no gap. After a real gap, the policy begins to count again.
@@ -41,7 +42,7 @@ public final class WriterRounds {
     this.policy = policy;
   }
 
-  /** By node, where its next report must begin. */
+  /** By node, where its next report must begin, as a time of that node's monotonic clock. */
   public Map<NodeId, Long> since() {
     return Map.copyOf(since);
   }
@@ -53,9 +54,11 @@ public final class WriterRounds {
   }
 
   /**
-   * Takes a round.
+   * Gives the writes of a round to the policy, and returns its decision. The decision is a pause
+   * instead if the round does not count, if there is a gap, or if a link lags.
    *
-   * @param check as in {@link FollowPolicy#decide}
+   * @param nanos the present, by the clock of the round's {@code askedNanos}
+   * @param check tells why the directory would refuse a move; empty if it would not
    */
   public Decision decide(
       Directory directory, Round round, long nanos, Function<Move, Optional<Refusal>> check) {

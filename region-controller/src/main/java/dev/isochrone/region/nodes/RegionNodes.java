@@ -57,7 +57,12 @@ public final class RegionNodes {
   private final SlotHandover handover;
   private final NodePresence presence;
   private final Duration replaceAfter;
+  /**
+   * Collects how far the nodes' logs reach. The region directory records that, to recognize a node
+   * that starts from an older copy of its disk.
+   */
   private final LogReports logReports = new LogReports();
+  /** By node, how many logs its heap has room for. */
   private final Map<NodeId, Long> logsMax = new ConcurrentHashMap<>();
   private volatile List<String> loadNotes = List.of();
   private volatile Capacity capacity = Capacity.UNKNOWN;
@@ -327,6 +332,10 @@ public final class RegionNodes {
         () -> propose(cluster, forFormatLevel(command)));
   }
 
+  /**
+   * Whether a split may be a fork: its child begins in the parent's log, with the parent's files
+   * instead of a copy of the rows.
+   */
   private boolean canFork() {
     return FormatFeature.FORKS.isOn(controlPlane.global().formatLevel());
   }
@@ -412,6 +421,10 @@ public final class RegionNodes {
         .orElseGet(() -> state.apply(command).outcome());
   }
 
+  /**
+   * Refuses changes while servers may go back to the first release, or if the region directory has
+   * gone back in time.
+   */
   private Optional<Refusal> checkChangeable() {
     return mayUseNewFormats()
         ? controlPlane.checkRegionReverted()

@@ -24,6 +24,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves relocations on the leader of the global directory, and takes them from stage to stage.
  * Thread-safe; never blocks.
+ *
+ * <p>In the stage COPY, the new holders get the rows. SWITCH puts the new placement in force, and
+ * in the later stages the former holders remove their rows. Each stage begins at a home version,
+ * and ends once a survey shows that all regions have finished it. No stage ends while a region is
+ * leaving the cluster.
  */
 public final class RelocationDriver extends OperationDriver<RelocationCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(RelocationDriver.class);

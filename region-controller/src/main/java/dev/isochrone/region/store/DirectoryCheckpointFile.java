@@ -13,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a directory checkpoint in two equal files, each replaced atomically. A damaged one is set
- * aside, and the other one continues. Not thread-safe.
+ * Stores a directory checkpoint, which is the directory's state as of one position of its Raft log.
+ * It is stored in two equal files, each replaced atomically. A load takes the newer one. It renames
+ * a damaged file and goes on with the other; if neither is left, it returns the empty state. Not
+ * thread-safe.
  */
 public final class DirectoryCheckpointFile<S> implements DirectoryCheckpointStore<S> {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryCheckpointFile.class);

@@ -181,7 +181,10 @@ record ClosedTables(GlobalDirectoryState state) {
         old.dropped());
   }
 
-  /** The hidden table of a part. */
+  /**
+   * The hidden table of a part. It has a new id, but keeps the first id of its definition: the id
+   * that stays the same when a table is replaced.
+   */
   static TableSpec hide(TableSpec definition, Open part) {
     int firstId = part.role() == Role.NEW ? definition.load().firstId() : definition.firstId();
     return definition.as(

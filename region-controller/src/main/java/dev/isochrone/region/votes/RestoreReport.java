@@ -5,13 +5,15 @@ import dev.isochrone.model.Region;
 import java.util.List;
 
 /**
- * What a directory is restored from.
+ * Reports on a restore of the directory. Controllers that have lost it restore it from the copies
+ * that the nodes keep.
  *
  * @param version of the newest copy
  * @param nodes those whose copies were read
  * @param missingNodes those with partitions that did not answer
- * @param missingRegions those of which no node answered; the restore begins their departure
- * @param isComplete whether a voter's log proves that no committed change is missing
+ * @param missingRegions those of which no node answered; the restore begins their departure from
+ * the cluster
+ * @param isComplete whether a voting controller's log proves that no committed change is missing
  */
 public record RestoreReport(
     long version,

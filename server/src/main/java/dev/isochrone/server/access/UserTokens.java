@@ -26,7 +26,11 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The tokens that a login returns: JWTs, signed with the key that the user's password gives. */
+/**
+ * The tokens that a login returns: JWTs, signed with a private key that is derived from the user's
+ * password. The cluster stores only the public key, so a new password makes all earlier tokens
+ * invalid.
+ */
 record UserTokens(ClusterId cluster) {
   static final Duration LIFETIME = Duration.ofHours(12);
 

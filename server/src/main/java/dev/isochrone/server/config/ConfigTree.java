@@ -34,6 +34,7 @@ final class ConfigTree {
   /** Source positions by path, such as {@code /join/zone}; the root's path is empty. */
   private final Map<String, String> positions = new HashMap<>();
 
+  /** The names of the environment variables that have set values, by the paths of the values. */
   private final Map<String, String> variables = new HashMap<>();
   private Optional<JsonNode> root = Optional.empty();
 

@@ -6,7 +6,10 @@ import dev.isochrone.model.table.FollowUsers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A table's {@link FollowUsers} in a file or on the command line. Every key may be absent. */
+/**
+ * A table's {@link FollowUsers} in a file or on the command line: the settings for moving rows
+ * automatically to the region that writes them. Every key may be absent, and is then null.
+ */
 public record FollowUsersPart(
     FollowUsers.@Nullable Mode mode,
     FollowUsers.@Nullable Unit by,

@@ -27,7 +27,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts fetched directories to and from protobuf, for calls and files. */
+/**
+ * Converts fetched directories to and from protobuf, for calls and files. A fetched directory is
+ * the form in which a node gets the directory from its controller.
+ *
+ * <p>It has three pieces. The tables and the <b>annex</b> (moved homes, the access policy and
+ * subjects) can be large. The <b>core</b> is all the rest.
+ */
 public final class FetchedDirectoryWire {
   private FetchedDirectoryWire() {}
 

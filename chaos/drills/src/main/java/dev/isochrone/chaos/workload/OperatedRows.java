@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatedRows implements WorkloadDefinition {
   private static final String NAME = "rows";
+  /** The number of this workload's first worker in the recorded history. */
   private static final int FIRST_PROCESS = 5_000;
 
   /**
@@ -59,6 +60,7 @@ public final class OperatedRows implements WorkloadDefinition {
   private final WorkloadContext context;
   private final ClientConfig patient;
   private final List<Endpoint> nodes;
+  /** The round's failovers and forgets, which may have lost writes. */
   private List<Takeover> takeovers = List.of();
   private Optional<WorkloadParams> settled = Optional.empty();
 
@@ -109,6 +111,7 @@ public final class OperatedRows implements WorkloadDefinition {
   private final class Writer implements WorkerPool.Iteration {
     private final WorkerContext worker;
     private final Region home;
+    /** An inserted key that a later iteration may delete; null if there is none. */
     private @Nullable String inserted;
 
     Writer(WorkerContext worker, Region home) {

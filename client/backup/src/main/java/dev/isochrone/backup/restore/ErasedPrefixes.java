@@ -19,9 +19,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * A set of erasures that name the same leading key columns, such as {@code customer_id}. It tells
- * whether a saved version of a row is erased: the row's key must begin with an erased prefix, and
- * the version must not be later than that erasure.
+ * A set of erasures that name the same leading key columns, such as {@code customer_id}. A restore
+ * from a backup uses it to leave erased rows out. It tells whether a saved version of a row is
+ * erased: the row's key must begin with an erased prefix, and the version must not be later than
+ * that erasure.
  *
  * <p>The records of erasures have only digests of the prefixes, so a row is tested by computing the
  * digest of its own prefix. Not thread-safe.
@@ -59,6 +60,7 @@ final class ErasedPrefixes {
     return key;
   }
 
+  /** Whether the erasures follow foreign keys. */
   boolean cascades() {
     return homes.isPresent();
   }

@@ -27,8 +27,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads the saved rows of a table from the files of its chain, as of the restore's moment. It
- * decrypts the rows of subjects. Not thread-safe.
+ * Reads the saved rows of a table from the files of its chain, as of the restore's moment. A
+ * <b>chain</b> is a full copy of the table in a backup, followed by its later changes. A
+ * <b>part</b> is one table that the restore has selected, with its chain. This class decrypts the
+ * rows of subjects. Not thread-safe.
  *
  * <p>{@code read} gives the rows to write, without what is erased. The {@code forEach} methods show
  * each version, also erased ones, for the searches of {@link ErasurePlan}.
@@ -51,6 +53,10 @@ final class PartReader {
       Key key, HlcTimestamp time, Optional<Document> document, boolean isOfErasedSubject) {}
 
   private final HlcTimestamp moment;
+  /**
+   * Hides the later versions of rows that are restored to an earlier moment, because their home was
+   * away.
+   */
   private final OlderRows older;
   private final SavedSubjects subjects;
   private final SubjectCipher cipher;

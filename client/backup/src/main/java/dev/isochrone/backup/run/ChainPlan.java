@@ -18,8 +18,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Brings the tables of a manifest in line with a new catalog, and begins and ends their {@link
- * Chain chains}. Pure; used once.
+ * Plans one round of a backup: brings the tables of its manifest, which lists what the backup has,
+ * in line with a new catalog, which has the cluster's present definitions. It begins and ends the
+ * tables' {@link Chain chains}. Pure; used once.
+ *
+ * <p>A <b>chain</b> is a full copy of a table as of one moment, its <b>base</b>, followed by the
+ * later changes. It first copies its base, then follows the table's feed, and at last ends. A
+ * multi-master table without history has no feed, so its chains are only scans of the present. A
+ * <b>hole</b> is a period that can't be restored.
  *
  * <p>A new table gets a chain. A table in use gets a further chain when the schedule asks for a new
  * base, or when its chain is <b>broken</b>, because the cluster lacks the history to continue it. A
@@ -37,6 +43,7 @@ final class ChainPlan {
   /** When tables were first created, loaded or undropped since the last plan, by their ids. */
   private final SortedMap<Integer, HlcTimestamp> arrivals = new TreeMap<>();
 
+  /** The greatest id that a chain or catalog of the backup has got. */
   private int lastId;
 
   /**

@@ -124,6 +124,8 @@ record FileLayout(
     while (!names.isEmpty() && names.get(names.size() - 1).isEmpty()) {
       names.remove(names.size() - 1);
     }
+    // An export puts an apostrophe before cells that a spreadsheet would run as formulas. It marks
+    // such a file by an apostrophe before the name of a key column.
     int marked = FormulaGuard.findMark(names, mapping.key());
     if (marked >= 0) {
       names.replaceAll(FormulaGuard::remove);

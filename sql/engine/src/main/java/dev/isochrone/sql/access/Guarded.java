@@ -21,15 +21,16 @@ import java.util.Optional;
 
 /**
  * Something that has an owner and privileges: a table, view, sequence, function, type, schema or
- * database.
+ * database. Its <b>protection</b> has the owner, the granted privileges and some flags.
  *
  * <p>An owner is <b>nominal</b> if the protection lacks the flag {@code OWNED}, as for an object
- * that was created with only a grant of the cluster. A nominal owner is listed in the catalog, but
- * has none of an owner's rights.
+ * that was created with only a grant of the cluster ({@code isochrone grant}). A nominal owner is
+ * listed in the catalog, but has none of an owner's rights.
  *
  * @param holder the object whose definition stores the owner and privileges. The default database
  * and implicit schemas get one with their first change
- * @param stored the name that the holder has or will have
+ * @param stored the name of the table as which the holder is or will be stored; every object of SQL
+ * is stored as a table
  */
 public record Guarded(
     Securable kind,

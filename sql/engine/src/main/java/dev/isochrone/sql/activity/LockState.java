@@ -7,10 +7,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a backend holds, and for whom it waits. It names no row.
+ * Which locks a backend (a session of SQL) holds, and for whom it waits. It names no row.
  *
- * @param owners the ids under which it holds locks
- * @param blockers empty unless it waits
+ * @param owners the ids under which it holds locks: those of transactions, and one of the
+ * connection itself
+ * @param blockers the ids of the owners for which it waits; empty unless it waits
  */
 public record LockState(
     List<TransactionId> owners, List<TransactionId> blockers, List<Lock> locks) {

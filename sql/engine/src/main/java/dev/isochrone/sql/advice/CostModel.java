@@ -21,16 +21,21 @@ import java.util.Set;
 
 /**
  * Predicts what statements need from other regions under one <b>layout</b>: a {@link Choice} for
- * each table. The model assumes that they run away from the region where the tables began. It
+ * each table, which says where its rows live. The advice on localities compares layouts by this
+ * cost. The model assumes that the statements run away from the region where the tables began. It
  * repeats the planner's rules for homes and arbiters in short form, because planning each statement
  * under each layout would take thousands of plans.
  *
+ * <p>A statement is known by its <b>footprint</b>: the tables and columns by which it finds and
+ * writes rows. Tables are named by their OIDs, and columns by their numbers.
+ *
  * <p>A <b>tree</b> is a {@code by-row} table, its root, with all tables that follow it by {@code
  * home_of}. Footprints have no values, so they can't tell whether a row is in its user's region.
- * The model assumes that it is, unless its tree is <b>shared</b> by the users of all regions.
+ * The model assumes that it is, unless its tree is <b>shared</b> by the users of all regions. The
+ * tree of the table that the user has named as that of the tenants is never shared.
  *
- * <p>Foreign keys are the evidence for that. A tree is shared if writes check foreign keys into or
- * out of it more often than once for every two inserts into it. Checks of a <b>catalog</b>, a
+ * <p>Foreign keys are the evidence for sharing. A tree is shared if writes check foreign keys into
+ * or out of it more often than once for every two inserts into it. Checks of a <b>catalog</b>, a
  * rarely written table such as countries, don't count. For example, products are shared, because
  * the lines of orders refer to them.
  */
@@ -44,10 +49,15 @@ public final class CostModel {
     WRITE_ONE_HOME(2 * TRIP),
     READ_ALL_HOMES(2 * TRIP),
     WRITE_GLOBAL(6 * TRIP),
+    /** It uses rows of a shared tree. */
     SHARED_ROWS(2 * TRIP),
+    /** It finds no row for a unique value, which only an arbiter elsewhere can confirm. */
     ABSENT_VALUE(TRIP),
+    /** It writes or deletes a unique value whose arbiter is in another region. */
     UNIQUE_VALUE(3 * TRIP),
+    /** It checks a foreign key whose parent row may be in another region. */
     PARENT(2 * TRIP),
+    /** It deletes a row whose children may be in other regions. */
     CHILDREN(2 * TRIP),
 
     /**
@@ -161,6 +171,7 @@ public final class CostModel {
         needs.add(new Need(Cause.READ_ONE_HOME, read.table(), ""));
       } else if (choice.hasHomesByRow() && !findsHome(read, known)) {
         needs.add(new Need(Cause.READ_ALL_HOMES, read.table(), ""));
+      // These calls find no row, and must learn from the arbiter that none exists elsewhere.
       } else if (calls.isEmpty()
           && reads.size() == 1
           && choice.hasHomesByRow()
@@ -178,7 +189,9 @@ public final class CostModel {
 
   /**
    * The groups of equal columns whose values are known: the statement gives them, or takes them
-   * from rows whose home it finds.
+   * from rows whose home it finds. For example, in {@code a.id = 7 AND b.x = a.y}, {@code a.id} has
+   * the group {@code GIVEN}, and {@code b.x} and {@code a.y} share another group, which is known
+   * once the row of {@code a} is found.
    */
   private Set<Integer> knownGroups(List<Read> reads) {
     if (reads.size() < 2) {

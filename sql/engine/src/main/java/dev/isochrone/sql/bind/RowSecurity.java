@@ -50,6 +50,11 @@ import java.util.function.Supplier;
  * Checks the privileges on the relations and columns of one statement, and adds the conditions of
  * row security policies to its scans.
  *
+ * <p>Rights have two sources. <b>Privileges</b> come from SQL's {@code GRANT}. <b>Grants</b> of the
+ * cluster come from {@code isochrone grant}, and count for the <b>caller</b>, the connection's
+ * authenticated user. An object that was created with only a grant has a <b>nominal owner</b>, who
+ * has none of an owner's rights; it lacks the flag {@code OWNED}.
+ *
  * <p>Inside a view, the checks use the rights of the view's owner: the view <b>lends</b> them to
  * its reader. It does so only for a reader who has SQL's privilege on the view. A reader who relies
  * on grants of the cluster needs those on the view's tables.
@@ -75,6 +80,7 @@ public final class RowSecurity {
 
   private final Binding binding;
   private final Context context;
+  /** The relations that a binding without checks has met, for {@code usesOf}. */
   private final Map<QualifiedName, Relation> named = new LinkedHashMap<>();
 
   /** The OIDs of the tables whose policies are being bound. */

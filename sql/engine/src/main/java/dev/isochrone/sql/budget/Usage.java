@@ -6,7 +6,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** What all sessions of one role or database use at a node. Thread-safe. */
+/**
+ * What all sessions of one role or database use at a node, for enforcing their limits: a sum for
+ * each {@code Limit}, the statements that are running, and the time on the processors. Thread-safe.
+ */
 final class Usage {
   private final AtomicLongArray used = new AtomicLongArray(Limit.values().length);
 

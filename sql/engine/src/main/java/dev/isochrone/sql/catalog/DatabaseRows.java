@@ -6,7 +6,10 @@ import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows about databases and schemas. */
+/**
+ * Computes the rows of the system tables about databases and schemas: {@code pg_database}, {@code
+ * pg_db_role_setting} and {@code pg_namespace}.
+ */
 final class DatabaseRows {
 
   private DatabaseRows() {}
@@ -14,6 +17,7 @@ final class DatabaseRows {
   static void databases(Visible visible, Rows rows) {
     for (Database database : visible.schema().databases()) {
       if (database.exists()) {
+        // During an upgrade the context has no collation, and all text is C.
         Collation collation =
             visible
                 .context()

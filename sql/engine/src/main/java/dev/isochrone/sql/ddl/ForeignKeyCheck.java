@@ -32,7 +32,9 @@ final class ForeignKeyCheck {
   private final Context context;
   private final Reference reference;
   private final KnownParents parents;
+  /** Moves strays in the session's transaction; null until the first such move. */
   private @Nullable RowWriter writer;
+  /** The error for an orphan that was found; null if there was none. */
   private @Nullable SqlException violation;
 
   ForeignKeyCheck(Edit view, Reference reference) {
@@ -42,11 +44,16 @@ final class ForeignKeyCheck {
     this.parents = KnownParents.ofAllChildren(context, reference);
   }
 
+  /**
+   * Checks the next batch of the child table's rows, and moves its strays. Call {@code finish}
+   * after the last batch.
+   */
   void add(List<@Nullable Object[]> rows, TableReader reader) {
     List<Key> strays = new ArrayList<>();
     ReferenceReader.StrayListener onStray = (row, parent) -> strays.add(RowCodec.keyOf(row));
     boolean isHomeKey = reference.isHomeKey(context.schema());
     List<@Nullable Object[]> orphans;
+    // A table that refers to itself can't use the known parents, because this check moves them.
     if (isHomeKey && reference.parent().oid() == reference.child().oid()) { // Its parents move.
       orphans = new ReferenceReader(reference).orphans(rows, reader, Guard.NONE, onStray);
     } else {
@@ -77,7 +84,9 @@ final class ForeignKeyCheck {
 
   private void moveInSession(List<Key> strays) {
     TableSpec table = reference.child().spec();
-    // For a commit with DDL, the nodes of other domains upload only whole tables.
+    // The table has rows in several residency domains, and this transaction has changed its
+    // definition. For a commit with DDL, the nodes of other domains upload only whole tables, so
+    // the moves of single rows can't be part of it.
     if (Border.divides(table) && context.workspace().definitions().isEdited(table)) {
       throw SqlState.FOREIGN_KEY_VIOLATION
           .error("rows of \"%s\" must move to the homes of their parents", reference.child().name())

@@ -11,7 +11,10 @@ import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.Optional;
 
-/** Adds, changes and drops the identity of a column. */
+/**
+ * Adds, changes and drops the identity of a column ({@code GENERATED ... AS IDENTITY}). An identity
+ * column has a sequence of its own, and a default that calls {@code nextval} on it.
+ */
 final class Identities {
   private Identities() {}
 

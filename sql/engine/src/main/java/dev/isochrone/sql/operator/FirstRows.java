@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * {@code ORDER BY a, b LIMIT 10} reads ten rows and all further rows with the last value of {@code
  * a}, and sorts only those.
  *
- * <p>If the {@link ReadBudget} ends first, the ordinary sort runs as the fallback. This node
- * collects all rows of the limit before it gives one, so the fallback can usually start afresh. But
- * later nodes may drop rows and ask for more, as {@code SKIP LOCKED} does. Therefore it remembers
- * the rows that it has given, and skips them in the fallback.
+ * <p>If a filter drops most rows, that read may pass much of the table. So it has a {@link
+ * ReadBudget}, which is spent once the <b>fallback</b>, the ordinary plan with a sort, has become
+ * cheaper. The fallback then runs instead. This node collects all rows of the limit before it gives
+ * one, so the fallback can usually start afresh. But later nodes may drop rows and ask for more, as
+ * {@code SKIP LOCKED} does. Therefore this node remembers the rows that it has given, and skips
+ * them in the fallback.
  */
 public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Node fallback)
     implements Shortcut {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A stable sort.
+ * A stable sort, as a node of a query's plan.
  *
- * @param outputs the slots that later nodes read
- * @param top the limit that follows; rows beyond it are dropped early
+ * @param outputs the slots that later nodes read. A slot here holds one value of the current row
+ * @param top the {@code LIMIT} that follows; rows beyond it are dropped early
  */
 public record Sort(
     Node input, List<SortKey> keys, List<ValueSlot> outputs, Optional<Limit.Bounds> top)

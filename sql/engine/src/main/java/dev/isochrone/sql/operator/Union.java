@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The rows of one input after those of the other. Each input has its own slots, of the same types
- * as the outputs.
+ * The plan node of {@code UNION ALL}: the rows of one input after those of the other. Each input
+ * has its own slots (places for the values of the current row), of the same types as the outputs.
  */
 public record Union(List<Node> inputs, List<ValueSlot> outputs) implements Node {
   @Override

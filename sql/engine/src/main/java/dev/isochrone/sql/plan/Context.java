@@ -35,6 +35,10 @@ public interface Context extends Environment {
   /** The schema with the changes of the current transaction. */
   Schema schema();
 
+  /**
+   * What the open transaction keeps at this node until it commits, such as its DDL, and the
+   * session's temporary tables.
+   */
   Workspace workspace();
 
   Functions functions();
@@ -48,7 +52,10 @@ public interface Context extends Environment {
     return Variables.NONE;
   }
 
-  /** Present while a statement is planned whose parameters stand for literals. */
+  /**
+   * Present while a statement is planned for the cache of plans, with parameters in place of its
+   * literals.
+   */
   default Optional<Template> template() {
     return Optional.empty();
   }
@@ -83,6 +90,7 @@ public interface Context extends Environment {
   /** The name under which the session has connected. */
   String user();
 
+  /** Checks the session's privileges. */
   Authority authority();
 
   /** False while the expressions of an index are bound or computed. */
@@ -114,7 +122,7 @@ public interface Context extends Environment {
 
   /**
    * Takes the next value of a sequence that the gateway has drawn ahead, for a statement that it
-   * may forward to another region.
+   * may forward to another region. Empty if it has drawn none.
    */
   default Optional<Long> takeDrawnId(Sequence sequence) {
     return Optional.empty();

@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a plan. Plans are immutable, so all state of the run is here: the parameters, the
- * values of the slots, the memory, and what operators keep between their cursors ({@code once}).
- * Not thread-safe.
+ * One run of a query's plan. Plans are immutable, so all state of the run is here: the parameters,
+ * the values of the slots, the memory, and what operators keep between their cursors ({@code
+ * once}). A <b>slot</b> here holds one value of the current row; operators pass rows to each other
+ * through slots. Not thread-safe.
  */
 public final class Execution {
   /** The values of one row count against the statement's memory only above this size. */

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * a IN (1, 2) AND b > 5} has the prefixes {@code [1]} and {@code [2]}, and a lower bound. The
  * values have the Java classes of their columns, but may be outside their ranges and modifiers.
  *
+ * <p>In a table with a locality, each stored key begins with the name of a home. A claim is stored
+ * under the home that is the arbiter of its value.
+ *
  * @param prefixes distinct values of the leading columns, all of one length; one empty list for a
  * bare range. In an inverted index, the only value is a {@link TokenQuery}
  * @param from with {@code to}, the bounds of the next columns

@@ -16,8 +16,9 @@ final class Conditions {
   private Conditions() {}
 
   /**
-   * Runs a {@code RAISE}. The user's error code is only reported, and the error keeps the state of
-   * its level. So a raised 40001 does not make its statement run again.
+   * Runs a {@code RAISE}. The user's error code is only shown to clients and handlers. The engine
+   * itself acts on the {@code SqlState} that belongs to the level of the {@code RAISE}. So a raised
+   * 40001 (serialization failure) does not make its statement run again.
    */
   static void raise(Pl.Raise raise, Evaluator values) {
     Map<String, String> options = new HashMap<>();

@@ -23,13 +23,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The graph of what the objects of a schema need. Drops, renames, undrops, restores and the
- * {@link Links} of the servers all follow it. Thread-safe; it is computed on demand.
+ * The graph of what the objects of a schema need: a view needs its tables, a column its type, and
+ * so on. Drops, renames, undrops, restores and the {@link Links} of the servers all follow it.
+ * Thread-safe; it is computed on demand.
  *
- * <p>Definitions refer to types, parents and owners by id. Their texts have names, so a definition
- * also stores {@linkplain ObjectDefinition#namedIds the id of each name}. Renames change only the
- * texts of live objects. By the id, a dropped table with the default {@code nextval('ids')} still
- * means the same sequence after another one has taken the name.
+ * <p>Definitions refer to types, parents and owners by id. But they also have <b>texts</b> of SQL,
+ * such as defaults, checks and queries, which mention objects by name. So a definition also stores
+ * {@linkplain ObjectDefinition#namedIds the id of each name}. Renames change only the texts of live
+ * objects. By the id, a dropped table with the default {@code nextval('ids')} still means the same
+ * sequence after another one has taken the name.
+ *
+ * <p>Every object is stored as a table, whose <b>stored name</b> can differ from the name in SQL. A
+ * <b>part</b> of a table is an index, a constraint or a trigger. An <b>add-on</b> is a collation or
+ * an extension; it can't be renamed, so its id is not stored. A <b>copy</b> is an object that a
+ * restore has stored under another name; it has the id of its original.
  */
 public final class Dependencies {
   /** The search path of defaults and checks. */
@@ -297,8 +304,9 @@ public final class Dependencies {
 
   /**
    * The names for one call of a function. A call counts for all overloads of its name. If none
-   * exists any more, the names with stored ids are returned, without objects. A view lists its
-   * users' functions exactly among its uses, so only an extension counts for it here.
+   * exists any more, the names with stored ids are returned, without objects. A view's definition
+   * already lists the exact user-defined functions that it calls, so for a view this returns only a
+   * function of an extension.
    */
   private Stream<Name> functionNames(
       SqlObject user, Kind kind, int number, Mention call, List<String> path) {

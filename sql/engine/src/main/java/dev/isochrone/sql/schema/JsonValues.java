@@ -43,6 +43,8 @@ final class JsonValues {
       case Value.Int64 number -> new Json.Decimal(BigDecimal.valueOf(number.value()));
       case Value.Float64 number when isPlain(number.value()) -> {
         BigDecimal decimal = BigDecimal.valueOf(number.value());
+        // A digit after the point keeps a whole double from becoming an integer when it is read
+        // back.
         yield new Json.Decimal(decimal.setScale(Math.max(1, decimal.scale())));
       }
       case Value.Listing list ->

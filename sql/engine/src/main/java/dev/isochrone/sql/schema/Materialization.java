@@ -1,9 +1,10 @@
 package dev.isochrone.sql.schema;
 
 /**
- * What makes a table a materialized view.
+ * What makes a table a materialized view. Such a view is stored as two tables: an ordinary one with
+ * its rows, and a hidden one.
  *
- * @param query has the name and the OID of the table
+ * @param query the view's query; it has the name and the OID of the table with the rows
  * @param state the hidden table, which has the definition and the progress
  */
 public record Materialization(View query, SqlObject state) {
@@ -11,6 +12,7 @@ public record Materialization(View query, SqlObject state) {
     return (ObjectDefinition.Materialized) state.definition().body();
   }
 
+  /** Whether the view follows the changes of its source by itself, without a {@code REFRESH}. */
   public boolean isContinuous() {
     return definition().continuousIn().isPresent();
   }

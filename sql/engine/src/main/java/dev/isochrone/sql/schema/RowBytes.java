@@ -5,7 +5,9 @@ import dev.isochrone.model.key.KeyTuple;
 import java.util.Arrays;
 
 /**
- * An encoded row, wherever its store has it.
+ * An encoded row, as a view of the bytes in which the store has it, so that a reader need not copy
+ * them. A row consists of its <b>tuple</b>, the encoded primary key, and its <b>document</b>, the
+ * encoded other columns.
  *
  * @param key has the tuple from {@code tupleFrom} on
  * @param array has the document between {@code from} and {@code to}; it never changes
@@ -24,6 +26,10 @@ public record RowBytes(Bytes key, int tupleFrom, byte[] array, int from, int to)
     return Bytes.wrap(Arrays.copyOfRange(array, from, to));
   }
 
+  /**
+   * Whether this is a chunk: a further stored row that has a piece of a value which is too large
+   * for its own row.
+   */
   public boolean isChunk() {
     return KeyTuple.isMarked(key, tupleFrom);
   }

@@ -27,11 +27,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A table of SQL, with its columns, indexes, partitions and homes resolved from its stored
- * definition. Equal only to itself; each {@link Schema} has its own.
+ * definition. Equal only to itself; each {@link Schema} has its own. Partitions here are those of
+ * {@code PARTITION BY}.
  *
  * <p>A column has a <b>number</b>, which never changes and is used in definitions. It also has a
  * <b>position</b>: its index in {@link #columns} and in a row, which shifts when an earlier column
  * is dropped.
+ *
+ * <p>A <b>part</b> is anything that the definition lists besides the columns: an index, a
+ * constraint, a trigger, a policy, or the table's role in {@code PARTITION BY}. An index is
+ * <b>valid</b> once the rows that existed before it have been indexed. The <b>stored key</b> is the
+ * key under which the rows are stored. The entries of other indexes are in hidden tables.
  */
 public final class Table implements Relation {
   private final SqlObject object;
@@ -406,7 +412,10 @@ public final class Table implements Relation {
     return HomeKeys.ofRegion(spec(), homes(), region.name()).orElseGet(this::anchor);
   }
 
-  /** The {@link Locality#anchor}, or the home that stands in for it in this residency domain. */
+  /**
+   * The {@link Locality#anchor}, or the home that stands in for it in this residency domain. The
+   * anchor is the home that regions without a home of their own use.
+   */
   public String anchor() {
     String anchor = locality().orElseThrow().anchor();
     return homes.contains(anchor) ? anchor : homes.get(0);
@@ -430,7 +439,10 @@ public final class Table implements Relation {
     return isGlobal() ? List.of(nearHome(region)) : homes();
   }
 
-  /** How many keys each new row adds to a transaction, with its index entries and replicas. */
+  /**
+   * How many keys each new row adds to a transaction, with its index entries. A global table stores
+   * each of these once under every home.
+   */
   public long keysPerRow() {
     long entries =
         allIndexes().stream().filter(index -> index.hasEntries() && !index.isPartial()).count();

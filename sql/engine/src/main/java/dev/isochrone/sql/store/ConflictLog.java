@@ -22,10 +22,16 @@ public interface ConflictLog {
   record Entry(
       Bytes id, Key key, Optional<Document> lost, Stamp loser, Stamp winner, String state) {}
 
-  /** Reads lazily. A table with residency by home needs the domain. */
+  /**
+   * Lists the records of a table lazily. A table with residency by home, whose rows stay in the
+   * domains of their homes, needs the domain whose records are wanted.
+   */
   Iterator<Entry> list(TableSpec table, Optional<DomainName> domain);
 
-  /** Returns the record afterwards; empty if it is unknown. */
+  /**
+   * Replays or drops the lost write of a record, as the settlement says. Returns the record
+   * afterwards; empty if it is unknown.
+   */
   Optional<Entry> settle(TableSpec table, Bytes id, Settlement settlement);
 
   /** The region that has written a version, if its name is still known. */

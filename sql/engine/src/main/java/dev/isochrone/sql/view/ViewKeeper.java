@@ -16,9 +16,13 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * Keeps one continuous view current. It applies the changes of the source in a {@code ViewStep},
- * and refreshes the whole view if a step can't bring it up to date. Several keepers of a view do no
- * harm. A keeper writes nothing while the view is locked against writers. Not thread-safe.
+ * Keeps one continuous view current: a materialized view that follows the changes of its source
+ * table. It applies these changes in a {@code ViewStep}, and refreshes the whole view if a step
+ * can't bring it up to date. The view's <b>progress</b> is a stored row that says up to which
+ * moment it has the changes.
+ *
+ * <p>Several keepers of a view do no harm. A keeper writes nothing while the view is locked against
+ * writers. Not thread-safe.
  */
 public final class ViewKeeper {
   /**
@@ -79,6 +83,7 @@ public final class ViewKeeper {
   }
 
   private ViewStep.Result refresh(Context context, Table view) {
+    // This read only locks the progress, which must be locked before the view.
     var _ = Progress.read(context.transaction(), view.materialization().orElseThrow(), Guard.LOCK);
     if (!ViewStep.tryLock(context, view)) {
       return ViewStep.Result.NEEDS_REFRESH;
@@ -87,7 +92,11 @@ public final class ViewKeeper {
     return ViewStep.Result.APPLIED;
   }
 
-  /** Whether the same step would fail again, because of its values, a unique index or its size. */
+  /**
+   * Whether the same step would fail again, because of its values, a unique index or its size.
+   * These are the SQLSTATE classes 0A (not supported), 2x (such as bad data and violated
+   * constraints) and 54 (limit exceeded), and 53200 (out of memory).
+   */
   private static boolean isLasting(SqlException error) {
     return error.state().code().matches("(0A|2.|54)...|53200");
   }

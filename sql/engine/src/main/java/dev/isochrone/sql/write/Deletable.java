@@ -72,7 +72,10 @@ public record Deletable(List<Key> locked, int referenced) {
     return rows;
   }
 
-  /** Removes the rows that have children from the list. A row whose only child is itself stays. */
+  /**
+   * Removes the rows that have children from the list. A row whose only child is itself stays in
+   * the list.
+   */
   private static void removeParents(
       Context context, Reference reference, List<@Nullable Object[]> rows) {
     ReferenceReader references = new ReferenceReader(reference);

@@ -97,6 +97,8 @@ public final class PartitionEdits implements Edits {
   }
 
   @Override
+  // A trigger or function that uses tables must see the earlier rows, so each row is then written
+  // at once.
   public void endRow() {
     if (firing.isStepwise()) {
       finish();

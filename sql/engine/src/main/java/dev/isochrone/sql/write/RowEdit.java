@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An insert, update or deletion of a row. Both versions end with their keys. */
+/**
+ * An insert, update or deletion of a row. {@code before} is null for an insert, and {@code after}
+ * for a deletion. Each is an array of the row's values, with the row's key as its last element.
+ */
 // No caller compares or hashes changes.
 @SuppressWarnings("ArrayRecordComponent")
 record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {
@@ -67,7 +70,10 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return before == null ? Event.INSERT : after == null ? Event.DELETE : Event.UPDATE;
   }
 
-  /** Encodes the edit as a row for a spool: a tag of the caller, the old row, and the new row. */
+  /**
+   * Encodes the edit as one row, so that it can wait in a spool of rows: a tag of the caller, the
+   * old row, and the new row.
+   */
   @Nullable Object[] toEntry(Object tag) {
     return new Object[] {
       tag,
@@ -82,7 +88,10 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
         entry[2] instanceof List<?> row ? row.toArray() : null);
   }
 
-  /** The same edit for a replica of a global table. */
+  /**
+   * The same edit for the row under another home. A global table stores each row once under every
+   * home, with the home's name as the first component of the key.
+   */
   RowEdit in(Table table, String home) {
     return new RowEdit(
         before == null ? null : HomeKeys.withHome(table, before, home),

@@ -23,6 +23,10 @@ record HeadlineOptions(
     String start,
     String stop,
     String delimiter) {
+  /**
+   * Matches the end of the text, or one option. Group 1 is its name. Its value is group 2 in single
+   * quotes, group 3 in double quotes, or group 4 without quotes.
+   */
   private static final Pattern OPTION =
       Pattern.compile(
           "[\\s,]*+(?:\\z|\"?(\\w++)\"?\\s*+=\\s*+(?:E?'((?:[^']|'')*+)'|\"((?:[^\"]|\"\")*+)\"|([^'\"][^\\s,]*+)))");

@@ -10,7 +10,8 @@ import java.util.Set;
  * The clauses of a trigger that name no other object.
  *
  * @param constraint present for a constraint trigger
- * @param oldTable the name of a transition table
+ * @param oldTable with {@code newTable}, the names of the transition tables ({@code REFERENCING OLD
+ * TABLE AS ...}), in which the trigger sees the changed rows
  */
 public record TriggerShape(
     boolean isBefore,

@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * What follows {@code OVER}.
  *
- * @param base a window of the {@code WINDOW} clause
+ * @param at its position in the statement's text
+ * @param base the name of a window of the {@code WINDOW} clause on which it builds
  * @param isReference whether it is only the name of the base, without parentheses
  */
 public record Window(

@@ -7,12 +7,14 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.nio.ByteBuffer;
 
-/** What the codecs share for reading. */
+/**
+ * Helpers with which the codecs of SQL's types read values, in PostgreSQL's text and binary forms.
+ */
 final class Input {
   /** White space, as C's {@code isspace} has it. */
   static final CharMatcher SPACE = CharMatcher.anyOf(" \t\n\r\f\013").precomputed();
 
-  /** The first byte of the binary forms that continue with their text. */
+  /** The binary form of some types is this version byte, followed by the value's text. */
   static final int VERSION = 1;
 
   private Input() {}

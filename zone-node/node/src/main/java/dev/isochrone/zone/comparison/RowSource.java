@@ -7,8 +7,9 @@ import dev.isochrone.model.row.CausalContext;
 import java.util.List;
 
 /**
- * The rows of one home partition, as their home region or another region has them. Methods may
- * block on disk or network.
+ * The rows of one home partition, as their home region or another region has them. A comparison of
+ * rows with their copies reads one such source for each side. It first compares digests of ranges
+ * of keys, and lists rows only where these differ. Methods may block on disk or network.
  */
 public interface RowSource {
   /** Maximum number of ranges in one call. */
@@ -48,6 +49,8 @@ public interface RowSource {
    * the frontier.
    *
    * @param ranges ascending; 1 to {@link #RANGES_MAX}
+   * @param cut a time that lets both sides cover the same versions; unrelated to the cut of a
+   * failover
    */
   Outcome<Digests> digests(List<StoredKeyRange> ranges, HlcTimestamp cut);
 

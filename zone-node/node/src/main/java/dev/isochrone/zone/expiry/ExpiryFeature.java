@@ -81,7 +81,10 @@ public final class ExpiryFeature implements NodeFeature {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final LongAdder deleted = new LongAdder();
 
-  /** Why expired rows of the present table stay. Only the thread uses it. */
+  /**
+   * Why expired rows of the present table stay; {@link Stalls} shows that in {@code isochrone
+   * status}. Only the thread uses it.
+   */
   private Optional<Stalls.Cause> obstacle = Optional.empty();
 
   /** How many transactions in a row have timed out. Only the thread uses it. */
@@ -170,6 +173,11 @@ public final class ExpiryFeature implements NodeFeature {
     return emptySlices;
   }
 
+  /**
+   * Deletes the expired rows of a slice. The rows of a transactional table that SQL defines go
+   * through a transaction. All other rows, and the chunks that store large values, are deleted by
+   * an ordinary write.
+   */
   private void delete(PartitionReplica leader, TableSpec table, List<Mutation> deletions)
       throws FormatException, RefusedException {
     boolean isDefined = table.attributes().hasDefinition() && table.attributes().isTransactional();

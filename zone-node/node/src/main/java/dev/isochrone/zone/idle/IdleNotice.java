@@ -34,7 +34,8 @@ public record IdleNotice(
 
   /**
    * The time before which the exact {@code since} does not matter, so that messages can leave it
-   * out. A replica uses a notice only if its closed timestamp is later than this anyway.
+   * out. A notice may extend a closed timestamp by at most {@code BRIDGE_MAX}. So a replica uses a
+   * notice only if its closed timestamp is later than this time anyway.
    */
   public HlcTimestamp longAgo() {
     return HlcTimestamp.of(Math.max(0, until.millis() - IdlePeriods.BRIDGE_MAX.toMillis()), 0);

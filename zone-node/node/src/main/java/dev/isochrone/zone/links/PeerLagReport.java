@@ -26,6 +26,10 @@ import java.util.stream.Stream;
  * Computes how far each peer region lags behind a partition led here. Lag is counted from what the
  * peer has acknowledged, so it is never underestimated. Until this leader has heard from a peer,
  * its lag is unknown.
+ *
+ * <p>A peer that lacks too many changes gets a copy of all rows through the outbox instead; {@code
+ * NEEDS_BOOTSTRAP} means that this copy has yet to begin. A link is {@code PARKED} if it can't
+ * continue until an operator fixes the cause.
  */
 record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker, CopyRates rates) {
   /** How much of the outbox is read to estimate the size of the rest. */
@@ -42,12 +46,16 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
   private ReplicaStatus.Link links(LinkStatus link, PartitionMetadata metadata) {
     Optional<PeerProgress> progress =
         Optional.ofNullable(metadata.parts().peers().get(link.peer().origin()));
+    // The link has what the peer has told this leader, as a position that the lineage turns into a
+    // sequence of the outbox. The metadata has what the log has recorded. The greater one counts.
     long acknowledged =
         Math.max(
             metadata.lineage().sequence(link.acknowledged()),
             progress.map(PeerProgress::acknowledged).orElse(0L));
     long last = Math.max(acknowledged, metadata.outbox().last());
     long missingRows = progress.map(peer -> missingRows(peer, metadata)).orElse(0L);
+    // A loss means that the partition lacks changes that it had already sent, as after a start from
+    // older disks.
     boolean hasLoss = metadata.lineage().loss().isPresent();
     ReplicaStatus.LinkState state =
         hasLoss ? ReplicaStatus.LinkState.PARKED : state(link, progress);

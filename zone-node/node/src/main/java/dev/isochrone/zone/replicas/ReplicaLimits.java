@@ -47,7 +47,10 @@ final class ReplicaLimits {
 
   private record Demand(int stores, long memtableBytes, long scanBytes, boolean isDiskFull) {}
 
-  /** How many partitions and logs the directory gives to this node; at least one of each. */
+  /**
+   * How many partitions and Raft logs the directory gives to this node; at least one of each.
+   * Partitions can share a log, which has the id of the first of them.
+   */
   private record Hosted(int partitions, int logs) {}
 
   ReplicaLimits(ZoneNodeConfig config, RatisNode ratis, DiskUsageMonitor disk) {

@@ -74,13 +74,18 @@ import org.slf4j.LoggerFactory;
  * request. Calls block, and throw {@code SqlException}.
  *
  * <p>A failover leaves a conflict record for each lost version, also for those of index entries and
- * chunks. This class groups the records by the transaction that wrote them. To <b>settle</b> a
- * group is to replay or drop it whole, because settling single records would tear transactions, and
- * bypass constraints. A replay writes the users' rows in a new transaction, which derives the index
- * entries anew, and then marks all records.
+ * of chunks, the rows that store large values. This class groups the records by the transaction
+ * that wrote them. To <b>settle</b> a group is to replay or drop it whole, because settling single
+ * records would tear transactions, and bypass constraints. A replay writes the users' rows in a new
+ * transaction, which derives the index entries anew, and then marks all records.
  *
- * <p>A record is <b>open</b> until it is settled. A table's <b>successor</b> is the table that has
- * its rows today, for example after a rewrite.
+ * <p>A record is <b>open</b> (state {@code RECORDED}) until it is settled. Its <b>base</b> is the
+ * content that the lost version had replaced. A record comes without its id if residency forbids
+ * the row's key in this region. A table's <b>successor</b> is the table that has its rows today,
+ * for example after a rewrite.
+ *
+ * <p>A group has a <b>doubt</b> if its records may not be the whole transaction. It is then
+ * replayed only with {@code isPartial}, the operator's consent to replay the rows that are known.
  */
 public final class LostTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(LostTransactions.class);
@@ -108,6 +113,7 @@ public final class LostTransactions {
 
   /** All records of a transaction, and those among them that users know as rows. */
   private record Group(String id, List<Entry> all, List<Entry> rows) {
+    /** The commit time, with which the id begins. */
     HlcTimestamp time() {
       return new HlcTimestamp(HexFormat.fromHexDigitsToLong(id, 0, 2 * Long.BYTES));
     }
@@ -310,6 +316,10 @@ public final class LostTransactions {
     return new LostTransaction.Settled(count, skipped, last);
   }
 
+  /**
+   * Settles a whole group. If none of its users' rows is open, it only marks the remaining records:
+   * as replayed if one of these rows was replayed, and otherwise as dropped.
+   */
   private void settle(Group group, Settlement how, boolean isPartial) {
     if (has(group.rows(), State.RECORDED)) {
       Optional<String> doubt = findDoubt(group);
@@ -348,6 +358,10 @@ public final class LostTransactions {
     return false;
   }
 
+  /**
+   * Replays the open rows among the chosen records, unless they are to be dropped, and then marks
+   * those records.
+   */
   private void settle(Group group, List<Entry> chosen, Settlement how, boolean isPartial) {
     List<Entry> rows = open(chosen).stream().filter(this::isRow).toList();
     checkRegion(chosen);

@@ -38,8 +38,9 @@ import java.util.Set;
  * with the caller's transaction. A queue is a table, and each residency domain has its own. {@link
  * NotificationFeeds} reads the rows, and delivers them. Calls block.
  *
- * <p>A row's key is its home, the node's name, the time of sending, the number of the part, and the
- * count of parts.
+ * <p>The notifications of a transaction are divided into <b>parts</b>, one for each row. A row's
+ * key is its home, the node's name, the time of sending, the number of the part, and the count of
+ * parts.
  */
 record NodeNotifications(
     NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter) {
@@ -130,6 +131,8 @@ record NodeNotifications(
           throw e;
         }
         obstacle = String.valueOf(e.getMessage());
+        // Try again only if the tables have changed meanwhile. After any other failure, look for
+        // the queue once more, and then give up.
         attemptsLeft =
             SqlErrors.toRefusal(e).code() == RefusalCode.CONDITION_FAILED ? attemptsLeft : 0;
       }

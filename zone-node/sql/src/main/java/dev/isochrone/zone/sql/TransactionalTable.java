@@ -38,9 +38,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional table in a strong transaction. Its reads, locks and writes pass the transaction
- * of the node. Where that is safe, a read takes a shortcut: a single get goes straight to the
- * leader, and other reads use this node's replicas.
+ * A transactional table in a strong transaction of SQL, the {@code owner}. Its reads, locks and
+ * writes go through the node's {@code Transaction}, which the owner begins on demand. Where that is
+ * safe, a read takes a shortcut: a single get goes straight to the leader, and other reads use this
+ * node's replicas <b>directly</b>.
+ *
+ * <p>Each read has a {@code Guard}, which says what protects its result from concurrent writes: for
+ * example nothing ({@code NONE}), a lock for writing ({@code LOCK}), or the promise that the row is
+ * not removed ({@code PRESENCE}). A <b>view</b> is the snapshot and the own writes that a read
+ * sees. To <b>place</b> a key is to find its home and slot.
  */
 final class TransactionalTable extends NodeTable {
   TransactionalTable(NodeTransaction owner, TableSpec table) {
@@ -55,6 +61,10 @@ final class TransactionalTable extends NodeTable {
     return !owner.hasBegun() || !transaction().hasWritten(table);
   }
 
+  /**
+   * Throws if the transaction has already written a table that is not transactional. One
+   * transaction can't write both kinds.
+   */
   private void requireWritable() {
     if (owner.plain.hasWrites()) {
       throw mixedWrites();
@@ -255,6 +265,8 @@ final class TransactionalTable extends NodeTable {
       }
       return Lists.transform(get(keys, Guard.LOCK), LockedRow::held);
     }
+    // The mode NONE only waits for the row's writer, and locks nothing. A transaction that can't
+    // give single locks back takes a lock for writing instead.
     RowLockMode taken = mode == RowLockMode.NONE && !canUnlock() ? RowLockMode.WRITE : mode;
     owner.grants.get(table, keys, taken == RowLockMode.NONE ? Guard.PRESENCE : Guard.LOCK, level());
     switch (taken) {

@@ -36,6 +36,7 @@ public final class StoreVerifier {
   private final SortedMap<RowCountKey, Long> rowCounts = new TreeMap<>();
   private Digest digest = Digest.ZERO;
   private @Nullable StoredKey lastRow;
+  /** The sequence of the last change that was read from the outbox. */
   private long lastChange;
 
   private StoreVerifier(BooleanSupplier shouldContinue, long outboxTrimmed) {
@@ -55,7 +56,10 @@ public final class StoreVerifier {
     return check(snapshot, Keyspaces.ALL, shouldContinue);
   }
 
-  /** Like {@link #verify}, but skips the content of runs, which the daily scrub checks. */
+  /**
+   * Like {@link #verify}, but skips the content of runs. The daily scrub, a background pass over
+   * all runs, checks that.
+   */
   public static PartitionMetadata verifyOutsideRuns(
       KvSnapshot snapshot, BooleanSupplier shouldContinue) {
     return check(

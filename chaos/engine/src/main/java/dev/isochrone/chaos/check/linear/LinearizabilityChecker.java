@@ -22,8 +22,14 @@ import java.util.stream.IntStream;
  * <p>An operation with unknown outcome may take effect at any time after its invocation, or never.
  * A refused operation must not take effect.
  *
- * <p>Figures: {@code keys}, {@code operations}, {@code unknown} (operations with unknown outcome),
- * {@code configurations} (of the most expensive key), {@code undecided_keys}.
+ * <p>The check searches for such an order. A <b>configuration</b> is a state of that search: the
+ * operations that are in order so far, and the value that they lead to. A key that needs too many
+ * stays undecided. If no order exists, the key's operations are shrunk to a few that show the
+ * contradiction.
+ *
+ * <p>The verdict reports these figures: {@code keys}, {@code operations}, {@code unknown}
+ * (operations with unknown outcome), {@code configurations} (of the most expensive key), {@code
+ * undecided_keys}.
  */
 public final class LinearizabilityChecker {
   private final SearchLimits limits;

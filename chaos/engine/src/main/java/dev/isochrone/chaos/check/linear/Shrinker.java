@@ -5,9 +5,13 @@ import java.util.List;
 
 /**
  * Shrinks a set of calls that has no valid order, from thousands of calls to the few that a person
- * can follow. It removes halves, then quarters, down to single calls, as long as the remaining
- * calls still have no valid order (A. Zeller and R. Hildebrandt, <i>Simplifying and isolating
- * failure-inducing input</i>, 2002).
+ * can follow. A <b>call</b> is an operation on one key with its answer; it is a read or a
+ * <b>change</b>. An order is valid if it shows that the calls are linearizable. A change
+ * <b>explains</b> a call if that call's answer is possible right after the change.
+ *
+ * <p>It removes halves, then quarters, down to single calls, as long as the remaining calls still
+ * have no valid order (A. Zeller and R. Hildebrandt, <i>Simplifying and isolating failure-inducing
+ * input</i>, 2002).
  *
  * <p>The remaining calls must prove a violation of the complete history, so only these removals are
  * allowed: A read may always be removed. A change may be removed if it explains no remaining call,
@@ -18,6 +22,7 @@ import java.util.List;
 final class Shrinker<S, C> {
   private final Model<S, C> model;
   private final ForcedCalls<S> forcedCalls;
+  /** How many more states all further searches for an order may visit. Shrinking ends at 0. */
   private long configurationsLeft;
 
   Shrinker(Model<S, C> model, ForcedCalls<S> forcedCalls, long configurationsMax) {

@@ -39,6 +39,7 @@ public final class DiagnosticsFeature implements NodeFeature {
 
   @Override
   public void declare(Permissions permissions) {
+    // `rescue` lets a call run even if a failing disk keeps the audit log from being written.
     permissions.rescue(
         ServersGrpc.getSetLogLevelMethod(),
         q -> toChange(OPERATE, q.getServer(), q.getLogger(), q.getLevel()));

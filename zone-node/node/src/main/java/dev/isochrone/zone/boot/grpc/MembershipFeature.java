@@ -30,7 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers other servers about this node's disk and directory, and watches for a clone of the disk.
+ * Answers other servers about this node's disk and directory, and watches for a clone: a second
+ * process that runs from a copy of this node's data directory. It also keeps the disk's reserve
+ * filled, a file that holds room for the next start.
  */
 public record MembershipFeature(NodeParts node, AuditTrail audit) implements NodeFeature {
   private static final Duration CLONE_CHECK_PAUSE = Duration.ofSeconds(10);
@@ -50,6 +52,8 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
           request -> CompletableFuture.completedFuture(Outcome.done(FormatLevel.NEWEST)),
           level -> ReadableFormatsAnswer.newBuilder().setNewestFormatLevel(level).build());
     } else {
+      // Without controllers, the nodes of a region remember the ids of each other's data
+      // directories.
       servers.add(
           new MemberRegistryService(
               node.cluster(),

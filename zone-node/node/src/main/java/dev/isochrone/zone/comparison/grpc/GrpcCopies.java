@@ -29,9 +29,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The copies in a partition of another region, read over {@code isochrone.internal.v1.Copies}. The
- * digests always cover the versions up to the frontier. Thread-safe; blocks until there is an
- * answer.
+ * The copies in a partition of another region, read over {@code isochrone.internal.v1.Copies}, to
+ * compare them with the rows of their home. The digests always cover the versions up to that
+ * partition's frontier, so {@code digests} ignores its {@code cut}. Thread-safe; {@code digests}
+ * and {@code list} block until there is an answer.
  */
 public final class GrpcCopies implements RowSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -15,7 +15,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts idle notices to and from protobuf. Invalid ones throw IllegalArgumentException. */
+/**
+ * Converts idle notices to and from protobuf. Invalid ones throw IllegalArgumentException.
+ *
+ * <p>In a notice, a leader says that partitions have had no writes between their last change
+ * ({@code since}) and the time {@code until}. A later {@code since} only claims less, so the
+ * encoding may round it up.
+ */
 public final class IdleWire {
 
   /**

@@ -122,6 +122,10 @@ public record SecurityFeature(
     return keyring;
   }
 
+  /**
+   * Whether the region may store rows of the subject, and so may load its key. A subject names a
+   * table by its first id, which stays when a load or restore gives the table a new id.
+   */
   private static boolean mayHold(Directory directory, Region region, Subject subject) {
     Set<Integer> ids =
         subject.scopes().stream().map(SubjectScope::table).collect(Collectors.toSet());
@@ -171,6 +175,10 @@ public record SecurityFeature(
         CatalogWire::toProto);
   }
 
+  /**
+   * The cluster's definitions for a backup. It is refused if this node's directory is older than
+   * the version that the caller knows, and has the changes of tables after that version.
+   */
   private Outcome<Catalog> catalog(long versionMin) {
     HlcTimestamp now = node.clock().now();
     Catalog catalog =

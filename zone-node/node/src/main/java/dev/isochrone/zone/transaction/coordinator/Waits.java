@@ -42,7 +42,9 @@ public final class Waits {
   }
 
   /**
-   * Notes the present holders, and refuses a deadlock. Call it four times a second during a wait.
+   * Notes the present holders, and searches for a deadlock. Call it four times a second during a
+   * wait, and {@code end} afterwards. It refuses if this transaction is the youngest of a cycle in
+   * two calls in a row.
    */
   public Step<Step.Ok> await(List<TransactionId> present, TimeLimit deadline) {
     holders = List.copyOf(present);
@@ -66,6 +68,10 @@ public final class Waits {
     return leadsBack(present, new HashSet<TransactionId>()::add, deadline);
   }
 
+  /**
+   * Whether the waits lead from these transactions back to this one. It searches level by level,
+   * and asks only about the transactions that {@code isFollowed} accepts.
+   */
   private Step<Boolean> leadsBack(
       List<TransactionId> reached, Predicate<TransactionId> isFollowed, TimeLimit deadline) {
     if (reached.isEmpty() || reached.contains(id)) {

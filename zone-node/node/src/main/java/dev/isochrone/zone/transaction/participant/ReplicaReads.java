@@ -26,8 +26,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Reads this region's copies of the rows of some homes for a fragment, a part of a query's plan.
- * Any replica can serve it, if it has all rows up to the call's moment. Thread-safe.
+ * Reads this region's copies of the rows of some homes for a fragment: a part of a query's plan
+ * that runs at the partitions. Any replica can serve it, if it has all rows up to the call's
+ * moment. The moment {@code MAX} stands for the newest versions. Thread-safe.
  */
 public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.Compute call) {
   /** Refused unless the replica has all rows of the call's moment. Blocks. */
@@ -41,7 +42,8 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
             .flatMap(origin -> routes.directory().regionName(origin).stream())
             .collect(Collectors.toSet());
     Checks.require(OwnSlots.checkBegun(replica));
-    // The safe time must hold before the snapshot, and the floor after it.
+    // Check twice. The safe time must have reached the moment before the snapshot is taken, and the
+    // floor must not have passed the moment afterwards.
     check(routes, homes, replica.metadata());
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
       check(routes, homes, snapshot.metadata());
@@ -59,6 +61,10 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
     return call.pieces().get(0).keys().tableId();
   }
 
+  /**
+   * Refuses unless this replica can serve the moment, for the scanned table and for the colocated
+   * tables, in which the fragment looks up rows.
+   */
   private void check(Routes routes, Set<Region> homes, PartitionMetadata metadata)
       throws RefusedException {
     for (Piece piece : call.pieces()) {
@@ -73,6 +79,7 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
               .gateway()
               .moments()
               .span(Moments.Rows.in(routes.directory(), table, homes), replica);
+      // A replica that can't even serve MAX has no safe time yet.
       if (!span.canServe(HlcTimestamp.MAX)
           || DepartingHomes.mayLackRows(table, routes.directory(), replica)
           || DepartingHomes.isAtAnotherStage(table, routes.directory(), metadata)) {

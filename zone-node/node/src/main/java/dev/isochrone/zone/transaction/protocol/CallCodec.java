@@ -30,13 +30,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes calls and replies between nodes. The first byte is the kind.
+ * Encodes the calls that a transaction makes to other nodes, and their replies. The first byte is
+ * the kind.
+ *
+ * <p>A call gets new fields only at its end, and leaves them out while they have their defaults, so
+ * that older nodes can read it.
  *
  * <p>Calls of kind 16 and above need format level 4, as do the optional last fields of gets, scans,
  * prepares and conclusions. The optional last field of a write needs level 5, as do the calls of
  * kind 32 and above.
  */
 public final class CallCodec {
+  /** The index of a constant in this list is its byte in a message, so the order must stay. */
   private static final List<Covers> COVERS =
       List.of(Covers.PARTITION, Covers.NOTHING, Covers.REGION, Covers.NOTHING_LEASED);
 

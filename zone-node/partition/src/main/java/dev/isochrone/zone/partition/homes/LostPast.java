@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the history of a row says about one of its lost versions.
+ * What the history of a row says about one of its versions that a failover has lost. An operator
+ * who decides on a replay sees from this what the version had replaced, and whether it was lost at
+ * all.
  *
  * @param base the last version whose content is from before the lost one
  * @param reachesBack whether history reaches back to before the lost version. If it does, an empty
  * base means that the row did not exist
- * @param isCompleted whether an heir has written the row for the same commit
+ * @param isCompleted whether an heir has written the row for the same commit, so that the write has
+ * survived
  */
 public record LostPast(Optional<RowVersion> base, boolean reachesBack, boolean isCompleted) {
   private static final int PAGE = 256;

@@ -87,9 +87,13 @@ final class GroupCommit {
 
   @GuardedBy("this") private int inFlight;
 
-  /** Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}. */
+  /**
+   * Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}:
+   * other regions will receive their closed timestamps.
+   */
   @GuardedBy("this") private int announcedInFlight;
 
+  /** The number of commands in the last entry. A second entry in flight waits for as many. */
   @GuardedBy("this") private int lastEntryCommands;
 
   @GuardedBy("this") private boolean closeRequested;
@@ -151,7 +155,8 @@ final class GroupCommit {
   }
 
   /**
-   * Proposes a {@linkplain ProposalBatch#shared shared} batch directly, bypassing the queue. Its
+   * Proposes a {@linkplain ProposalBatch#shared shared} batch directly, bypassing the queue.
+   * Several partitions of one log propose the same such batch, so that the log stores it once. Its
    * command is queued instead if the next entry must begin with another command, or if the batch is
    * small and an entry is in flight, because it would otherwise delay the next entry.
    */

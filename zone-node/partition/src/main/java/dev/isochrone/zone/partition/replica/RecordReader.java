@@ -57,8 +57,10 @@ public record RecordReader(PartitionStore store) {
   }
 
   /**
-   * The decided records of a table, from all regions and with the withdrawn ones of multi-master
-   * rows; ascending by stored key and stamp.
+   * The conflict records of a table that users see, ascending by stored key and stamp. They are
+   * from all regions, and include the withdrawn ones of multi-master rows, whose versions turned
+   * out not to be lost. Undecided records are left out: the region that wrote the version has yet
+   * to say whether it is lost.
    *
    * @param after the last record of the previous page; empty for the first page
    * @param max the page size; a shorter page is the last one
@@ -100,7 +102,10 @@ public record RecordReader(PartitionStore store) {
     }
   }
 
-  /** Empty for a record that users don't see. */
+  /**
+   * Empty for a record that users don't see: an undecided one, or one which says that a failover
+   * has not lost a write after all.
+   */
   private static Optional<ConflictRecord> decode(StoredConflict stored) throws FormatException {
     return Optional.of(ConflictCodec.decode(stored.id().key(), stored.record()))
         .filter(record -> record.isDecided() && !record.isWithdrawnLate());

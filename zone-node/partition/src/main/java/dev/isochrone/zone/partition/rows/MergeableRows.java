@@ -19,12 +19,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What {@link MultiMasterRows} does differently under the policy {@code merge}. Pure.
+ * What {@link MultiMasterRows} does differently under the policy {@code merge}, which combines
+ * concurrent writes of a multi-master row field by field. Pure.
  *
  * <p>A version of such a row is a set of <b>elements</b>: values of fields, each with the stamp of
- * its write. A write is an <b>edit</b>, which names the fields that it changes. If concurrent
- * writes set a plain field, the row shows the value with the greatest stamp. The other values stay
- * in the row, <b>hidden</b>, and get conflict records.
+ * its write. A write is an <b>edit</b>, which names the fields that it changes. Its <b>context</b>
+ * says which versions its writer had read. If concurrent writes set a plain field, one that is no
+ * counter, set, maximum or minimum, the row shows the value with the greatest stamp. The other
+ * values stay in the row, <b>hidden</b>, and get conflict records.
  */
 final class MergeableRows {
   private MergeableRows() {}

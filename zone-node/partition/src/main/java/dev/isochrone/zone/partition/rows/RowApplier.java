@@ -40,8 +40,15 @@ import java.util.Optional;
  *
  * <p>Most methods check their rows one by one, collect the effects in a {@link RowChangeSet}, and
  * apply that set at the end. So a refused command changes nothing, unless its method says
- * otherwise. {@link NewRows} is a faster path for many new rows. {@code MultiMasterRows} handles
- * the tables that every region writes; the other rows have one home region.
+ * otherwise. {@link NewRows} is a faster path for a <b>block</b>: many rows of one table with
+ * ascending keys, of which none has a version yet. A command is divided into parts, and a part that
+ * is no such block goes row by row.
+ *
+ * <p>A table whose rule has a policy is multi-master, and {@code MultiMasterRows} handles its rows.
+ * The other rows have one home region.
+ *
+ * <p>A <b>rewrite</b> here is a new version that repeats earlier content. After a failover, the
+ * heir writes one so that this content wins over a late write of the failed region.
  */
 public record RowApplier(
     PartitionRows rows, OutboxAppender outbox, RowLocks locks, RowEvents events) {
@@ -70,6 +77,7 @@ public record RowApplier(
       }
     }
     mutations.forEach(mutation -> events.onCommit(mutation, at));
+    // Only a write with a session counts as a write of its table for the holders of table locks.
     if (write.session().isPresent()) { // A transaction has one, and expiry has none.
       events.onWrites(mutations, at);
     }
@@ -77,7 +85,11 @@ public record RowApplier(
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
   }
 
-  /** Applies a block up to the first row that is refused. */
+  /**
+   * Writes the rows of a bulk command under one stamp, up to the first row that is refused. The
+   * earlier rows stay written, and the sender repeats the whole command. A table is hidden while no
+   * reader can see it yet.
+   */
   ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
     if (rules.forRow(bulk.block().firstKey()).flatMap(ActiveRule::policy).isPresent()) {
       return fillMultiMaster(bulk.block(), rules, at);
@@ -141,7 +153,11 @@ public record RowApplier(
     return new ApplyResult.At(at);
   }
 
-  /** Replays or drops a lost version. Has no effect if that was done, or the record is unknown. */
+  /**
+   * Carries out an operator's decision on a version that a conflict record has kept: writes that
+   * version again (a replay) or drops it, and notes that in the record. Has no effect if that was
+   * done, or the record is unknown.
+   */
   ApplyResult settle(RowCommand.Settle settle, RoutingRules rules, HlcTimestamp at) {
     Settlement settlement = settle.settlement();
     Optional<ConflictRecord> found =
@@ -396,12 +412,16 @@ public record RowApplier(
   }
 
   /**
-   * Applies the changes with sequences above {@code after}, or none of them. Late changes are
-   * recorded first, and stay so if the batch is refused.
+   * Applies the changes of a batch from another region with sequences above {@code after}, or none
+   * of them. The leader has logged the batch with its candidates: the changes that may be late
+   * writes of a failed region. Late changes are recorded first, and stay so if the batch is
+   * refused.
    *
    * @param before the state before the entry
    * @return the reason if nothing was applied: a table has no rule here yet, a row belongs to
-   *     another partition, or a change contradicts the stored version
+   * another partition, or a change contradicts the stored version. The batch is also refused if the
+   * leader chose the candidates at an unsuitable home version, or if they are too many for one
+   * entry
    * @throws FormatException if a record is damaged; nothing was applied
    */
   Optional<Refusal> applyRemote(
@@ -587,6 +607,12 @@ public record RowApplier(
         : Optional.empty();
   }
 
+  /**
+   * Adds one change from another region to the change set, or returns why it can't be applied. It
+   * ignores a change of a detached table: a dropped table whose rows apply no longer touches.
+   *
+   * @param named the freeze that the change's batch names
+   */
   private Optional<Refusal> addRemoteChange(
       RowChangeSet changes,
       Origin sender,

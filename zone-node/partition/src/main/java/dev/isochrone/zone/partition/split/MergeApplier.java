@@ -32,13 +32,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies the last steps of a merge in the parent, which takes the slots of a child back. With
- * ABSORB, the parent copies a part of the child's store. With TAKE, it begins to serve the child's
- * slots. For each sender it then continues from the lower of its own cursor and the child's, so
- * that it misses no change for the rows of either. Used by the apply thread.
+ * Applies the last steps of a merge of two partitions, in the <b>parent</b>, which takes back the
+ * slots that a split once gave to its <b>child</b>. Used by the apply thread.
+ *
+ * <p>The steps are log entries. SYNC, which is not applied here, makes the parent's copy of the
+ * child's rows equal to the child's. With ABSORB, the parent copies a part of the child's store.
+ * With TAKE, it begins to serve the child's slots. For each <b>sender</b>, a partition of another
+ * region, it then continues from the lower of its own cursor and the child's, so that it misses no
+ * change for the rows of either.
  *
  * @param before the partition's metadata before the step
- * @param transactions takes the intents and verdicts that are copied
+ * @param transactions takes the records of two-phase commits (intents and verdicts) that are copied
+ * @param entryAt the time of the step's log entry
  */
 record MergeApplier(
     PartitionMetadata before,
@@ -99,6 +104,8 @@ record MergeApplier(
       return Optional.empty();
     }
     rows.history().onSlotsTaken(transfer, before.time().last());
+    // The child may have ended an old session and dropped its results. That session ends here too,
+    // or a write that the child has applied could be applied again.
     sessions.endOldExcept(Set.copyOf(take.sessions()), child.time().last());
     PartitionMetadata.Parts own = before.parts();
     if (own.freeze().hasFailovers()
@@ -172,9 +179,11 @@ record MergeApplier(
   }
 
   /**
-   * The departures after the merge. While a lost region is not removed yet, the parent goes through
-   * its rows, and relays that region's versions to the other regions. This relay begins again,
-   * because it may have passed the child's keys before their rows arrived.
+   * The departures after the merge: the regions that are leaving the cluster, are lost, or were
+   * removed. A lost region is sealed, which means that the partition takes nothing more from it.
+   * While it is not removed yet, the parent goes through its rows, and relays that region's
+   * versions to the other regions. This relay begins again, because it may have passed the child's
+   * keys before their rows arrived.
    */
   private Departures departures(Departures ofChild) {
     Departures own = before.parts().departures();

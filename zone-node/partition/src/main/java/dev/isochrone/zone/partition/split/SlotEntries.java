@@ -21,11 +21,15 @@ import java.util.Optional;
 
 /**
  * Reads the entries of a store that belong to some slots, in parts that fit a step of a split or
- * merge. Blocks on the disk.
+ * merge. In both, one partition gives these slots to another, the <b>taker</b>, which copies the
+ * entries through its log. Blocks on the disk.
  *
  * <p>It goes through a list of keyspaces: rows, conflict records, and so on. A <b>position</b> says
  * where to continue. Its first byte is the index of a keyspace, and the rest is the least key that
  * is not read yet. The empty position is the start.
+ *
+ * <p>A transfer may begin with SYNC steps, which copy the rows and conflict records while these
+ * still change. Only the other keyspaces are then left.
  */
 record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
   /** An entry that is larger than this is a step of its own. */
@@ -34,6 +38,7 @@ record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
   /** The keyspaces that SYNC copies. They are the first of {@link Keyspaces#ALL}. */
   static final List<Keyspace> SYNCED = List.of(Keyspaces.ROWS, Keyspaces.CONFLICTS);
 
+  /** A part ends after looking at this many entries, even if it has taken none. */
   private static final int EXAMINED_MAX = 20_000;
 
   /** Marks the index in the positions of a transfer that began with SYNC. */

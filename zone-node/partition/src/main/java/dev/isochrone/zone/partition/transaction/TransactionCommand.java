@@ -30,7 +30,8 @@ import java.util.Optional;
  *
  * <p>A commit over several regions must also survive a failover. A participant in another region,
  * the <b>deputy</b>, keeps a second verdict. And each region's standby gets a copy of that region's
- * writes, an <b>intent</b>, from which it can complete them as the heir.
+ * writes, an <b>intent</b>, from which it can complete them as the heir. Commands name the primary
+ * and the deputy in their {@code Deciders}.
  *
  * <pre>
  *   state      where            entered by  left by
@@ -334,8 +335,9 @@ public sealed interface TransactionCommand extends Command {
    * has applied.
    *
    * @param lost versions that get conflict records. This command or an earlier one rewrites their
-   *     rows
-   * @param receipts see {@code CompletedWrites}; they need format level 5
+   * rows
+   * @param receipts name the failed region's writes that the heir has completed from intents, so
+   * that their late versions don't count as lost. They need format level 5
    */
   record Revert(List<Rewrite> rewrites, List<KeyedRow> lost, List<KeyedRow> receipts)
       implements TransactionCommand {
@@ -392,8 +394,8 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Does nothing. Its entry closes the leader's time, so that no later leader writes below a
-   * snapshot.
+   * Changes no rows. Like every log entry, its entry closes the leader's time. So no later leader
+   * writes at a time before a snapshot that a transaction has read.
    */
   record Mark() implements TransactionCommand {
     private static final CommandKind KIND = new CommandKind(12, "mark", in -> new Mark());

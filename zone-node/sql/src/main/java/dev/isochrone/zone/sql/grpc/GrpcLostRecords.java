@@ -60,7 +60,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The caller's end of {@code isochrone.internal.v1.LostRecords}. Thread-safe. */
+/**
+ * The caller's end of {@code isochrone.internal.v1.LostRecords}, by which a node asks the
+ * partitions' leaders for the conflict records of lost transactions. Thread-safe.
+ *
+ * <p>Each record keeps one lost version of a row. {@code find} lists the records, {@code read}
+ * fetches their versions for a replay, {@code recall} looks up their past in the history, and
+ * {@code mark} notes that they were replayed or dropped. A version's <b>base</b> is the version
+ * that it had replaced.
+ */
 record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implements LostRecords {
   private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
   private static final int RECORDS_PER_CALL = 256;
@@ -141,6 +149,10 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     return writes;
   }
 
+  /**
+   * Turns the answer for a record into the write that replays it, and decrypts its documents. Empty
+   * if the row was erased. An answer without a base means that the row has changed since.
+   */
   private Optional<RowReplay.Write> open(Entry entry, LostRecord record) throws RefusedException {
     if (!record.getState().equals(entry.state().name())) {
       throw Refusal.of(RefusalCode.NOT_READY, "another call has just settled a lost row")

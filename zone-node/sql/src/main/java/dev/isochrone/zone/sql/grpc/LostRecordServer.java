@@ -49,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  * A leader's end of one call of {@code LostRecords}, by which another node finds, reads and settles
  * the conflict records of lost transactions. It may block on the disk.
  *
+ * <p>Each record keeps one lost version of a row. {@code find} lists the records, {@code read}
+ * returns their versions for a replay, {@code recall} looks up their past, and {@code mark} notes
+ * that they were replayed or dropped.
+ *
  * <p>Records are returned in the order of their <b>position</b>: a text of the commit time, a hash
  * of the commit, and a hash of the record's id. So the records of one transaction are neighbours. A
  * lost version's <b>base</b> is the version that it had replaced.
@@ -147,6 +151,13 @@ record LostRecordServer(
     return transaction + "/" + hex.toHexDigits(Murmur3.of(record.id().encode()).high());
   }
 
+  /**
+   * Describes a record without its versions. Its id contains the row's key, so it is left out if
+   * residency forbids that key in the caller's region.
+   *
+   * @param last the stored record before this one. If it is of the same row and home epoch, it has
+   * the lost version that this one had replaced, the <b>previous</b> one
+   */
   private LostRecord.Builder describe(
       TableSpec table, ConflictRecord record, Optional<ConflictRecord> last)
       throws RefusedException {
@@ -164,10 +175,15 @@ record LostRecordServer(
     return mayLeave(table) ? entry.setId(ProtoBytes.toProto(record.id().encode())) : entry;
   }
 
+  /** Whether residency allows the table's rows of this home in the caller's region. */
   private boolean mayLeave(TableSpec table) {
     return routes.directory().mayHold(table, region, new Region(request.getRegion()));
   }
 
+  /**
+   * Returns the state, the lost version and the base for the first of the requested records, as
+   * many as fit a page. The versions are left out if an erasure may concern the row.
+   */
   LostRecordsAnswer read() throws RefusedException {
     LostRecordsAnswer.Builder answer = LostRecordsAnswer.newBuilder();
     for (int i = 0, bytes = 0; i < request.getRecordCount() && bytes < PAGE_BYTES_MAX; i++) {
@@ -246,6 +262,10 @@ record LostRecordServer(
     answer.setHasSurvived(past.isCompleted());
   }
 
+  /**
+   * Marks the requested records as replayed or dropped. It changes no row: a transaction has done
+   * the replay already.
+   */
   Step<LostRecordsAnswer> mark() throws RefusedException {
     boolean isReplayed = request.getIsReplayed();
     Settlement settlement = isReplayed ? Settlement.REPLAY : Settlement.DROP;

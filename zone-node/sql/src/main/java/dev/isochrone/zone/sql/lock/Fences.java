@@ -12,10 +12,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Remembers which nodes may have missed a table lock, so that leaders can refuse their writes.
  *
- * <p>A strong lock does not wait for a silent node for good, but <b>skips</b> it. That node may go
- * on writing the table, unaware of the lock. A claim that names skipped nodes is a <b>fence</b>.
- * For each node and table, this class keeps the last such claim for a day. It keeps released claims
- * too, because a transaction that began during the lock may try to commit afterwards. Thread-safe.
+ * <p>A <b>claim</b> says which modes of a lock one owner holds and wants. Its version is the time
+ * of its last change. Each node has a <b>keeper</b>, which stores the claims that reach it, and
+ * lets them expire unless they are renewed.
+ *
+ * <p>A strong lock, one with a mode beyond those of ordinary reads and writes, does not wait for a
+ * silent node for good, but <b>skips</b> it. That node may go on writing the table, unaware of the
+ * lock. A claim that names skipped nodes is a <b>fence</b>. For each node and table, this class
+ * keeps the last such claim for a day. It keeps released claims too, because a transaction that
+ * began during the lock may try to commit afterwards. Thread-safe.
  */
 final class Fences {
   private static final Duration AGE_MAX = Duration.ofDays(1);

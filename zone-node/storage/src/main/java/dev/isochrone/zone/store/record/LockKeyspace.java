@@ -52,6 +52,7 @@ public final class LockKeyspace extends RecordKeyspace {
 
   @Override
   public boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) {
+    // A partition that takes slots needs all records except prepares.
     return numberOf(entry.key()) >= FIRST_INTENT;
   }
 

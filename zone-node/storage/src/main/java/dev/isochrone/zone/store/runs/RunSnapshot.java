@@ -17,9 +17,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A snapshot of a {@link RunEngine}: a list of runs, and the records in Xodus of the same commit.
- * It reads rows and conflict records from the runs once the store is converted, and all else from
- * Xodus. It hides the record in which Xodus has the list.
+ * A snapshot of a {@link RunEngine}: a list of runs, and the records of the same commit in the
+ * embedded database Xodus. A store of an earlier release has its rows in Xodus too, until they are
+ * <b>converted</b>, that is, copied into runs; the list is complete from then on.
+ *
+ * <p>The snapshot reads rows and conflict records from the runs once the store is converted, and
+ * all else from Xodus. It hides the record in which Xodus has the list, and the dropped tables that
+ * the list names as cleared.
+ *
+ * <p>Runs order rows by slot. A read in the order of primary keys (by tuple) follows the <b>tuple
+ * entries</b>: small second entries in that order, each of which leads to its row. Some tables have
+ * none.
  */
 final class RunSnapshot implements KvSnapshot {
   private final KvSnapshot records;

@@ -18,12 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The progress of a <b>scrub</b>: a pass that reads all runs, stack by stack, and adds up the
- * digests of their entries. At its end the sum must equal the partition's digest, or an entry was
- * lost or changed.
+ * The progress of a <b>scrub</b>: a pass that reads all runs of a store, and adds up the digests of
+ * their entries. At its end the sum must equal the partition's digest, or an entry was lost or
+ * changed. The pass goes stack by stack; a <b>stack</b> has the runs of one range of keys.
  *
- * <p>The pass holds no snapshot. Instead, each flush corrects the sum for the changed keys that the
- * pass has read already, and commits it. So a pass also continues after a restart.
+ * <p>The pass holds no snapshot. Instead, each flush, which writes the changes in memory into new
+ * runs, corrects the sum for the changed keys that the pass has read already, and commits it. So a
+ * pass also continues after a restart.
  *
  * @param endedMillis Unix time at which the last successful pass ended
  * @param next the key at which the pass continues; empty between passes
@@ -36,7 +37,9 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
   /** A flush reads at most this much of the tables that it clears. */
   private static final long CLEARED_BYTES_MAX = 16L << 20;
 
+  /** Lies below every key of a run. It is not empty, so the pass counts as under way. */
   private static final Bytes BELOW_ALL = Bytes.wrap(new byte[] {0});
+  /** The key under which the progress is stored, in the column family of digests. */
   static final Bytes KEY = Bytes.wrap(new byte[] {1});
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("scrub", 1);
 
@@ -102,9 +105,15 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
   }
 
   /**
-   * What an entry adds to the sum. To check the tuple entries, which the partition's digest does
-   * not cover, a row also adds the hash of its key, and its tuple entry subtracts that hash. So a
-   * missing or surplus tuple entry makes the sum wrong.
+   * What an entry adds to the sum. An entry is a row, a conflict record, or a <b>tuple entry</b>: a
+   * small second entry of a row, which orders its table by primary key. An empty value is a
+   * deletion.
+   *
+   * <p>To check the tuple entries, which the partition's digest does not cover, a row also adds the
+   * hash of its key, and its tuple entry subtracts that hash. So a missing or surplus tuple entry
+   * makes the sum wrong.
+   *
+   * @param withoutTuples the ids of the tables that have no tuple entries
    */
   private static Digest contribution(
       KvEntry entry, Set<Integer> withoutTuples, ContentDigest digest) {

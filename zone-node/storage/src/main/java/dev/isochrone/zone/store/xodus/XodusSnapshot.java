@@ -28,8 +28,8 @@ import jetbrains.exodus.log.ByteIterableWithAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only transaction. Exceptions that Xodus throws on a damaged log become {@link
- * StoreException}s.
+ * A read-only transaction of Xodus, the embedded key-value database. Exceptions that Xodus throws
+ * on a damaged log become {@link StoreException}s.
  */
 final class XodusSnapshot implements KvSnapshot {
   private final Transaction transaction;
