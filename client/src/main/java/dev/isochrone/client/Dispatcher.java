@@ -78,6 +78,8 @@ final class Dispatcher implements AutoCloseable {
             new StreamHeader(config.region(), /* noForward= */ true, requestIds.name()).toProto());
     this.idleStreams = new IdleStreams(channels);
     this.balancer = new Balancer(config.balancing(), requestIds.name());
+    // The circuit breakers of the nodes that are suspected to be down start open, so that reads
+    // avoid these nodes.
     directories.suspected().forEach(node -> balancer.healthOf(node).open(ticker.nanos()));
     this.hedges = new Hedges(channels.eventLoop(), ticker);
     this.directories = directories;
@@ -121,6 +123,7 @@ final class Dispatcher implements AutoCloseable {
     return operationClients.to(server);
   }
 
+  /** The streams of ended transactions, which later ones reuse. */
   IdleStreams idleStreams() {
     return idleStreams;
   }
@@ -129,6 +132,7 @@ final class Dispatcher implements AutoCloseable {
     return balancer;
   }
 
+  /** Sends a second copy of a slow get to another replica. */
   Hedges hedges() {
     return hedges;
   }
@@ -142,7 +146,10 @@ final class Dispatcher implements AutoCloseable {
     return directories;
   }
 
-  /** The write session; empty if the client is configured without sessions. */
+  /**
+   * The write session, which numbers writes so that a repeated one is applied only once; empty if
+   * the client is configured without sessions.
+   */
   Optional<WriteSessionManager> sessions() {
     return sessionsIfEnabled;
   }

@@ -69,20 +69,31 @@ public final class RowScan implements AutoCloseable {
   private final String requestId;
   private final CountDownLatch sleeper = new CountDownLatch(1);
 
+  /** Gives the routing table in which the table's servers are looked up; see {@code routeBy}. */
   private Supplier<Outcome<RoutingTable>> routes;
   private @Nullable ScanStream stream;
+  /** The server of the latest stream. */
   private @Nullable Endpoint server;
   private @Nullable ScanRoute route;
 
   /** The version of the directory when the present retries began. */
   private long directoryVersion;
 
+  /**
+   * Chooses the servers and delays of the attempts for one page. Null when the next attempt begins
+   * afresh: after a page has arrived, or the directory has changed.
+   */
   private @Nullable RetryState retryState;
   private @Nullable ScanPage<ScannedRow> page;
   private int nextRow;
+  /**
+   * Continues after the last page whose rows were all returned. A new stream continues after {@code
+   * page} instead, the last page received.
+   */
   private Bytes token;
   private long receivedRows;
   private boolean isEnded;
+  /** Whether the present stream has not delivered a page yet. */
   private boolean isNewStream = true;
   private int resumeCount;
 
@@ -235,7 +246,8 @@ public final class RowScan implements AutoCloseable {
 
   /**
    * Whether the server has sent everything that it can: it does not hold the next partition, or its
-   * snapshot has become too old.
+   * snapshot has become too old. That is no failure, so the scan opens a new stream without a
+   * delay. It holds only if this stream has delivered a page, and any replica may serve the scan.
    */
   private boolean isContinuedElsewhere(Refusal refusal) {
     boolean ended = refusal.code() == RefusalCode.NOT_LEADER || refusal.code() == RefusalCode.STALE;

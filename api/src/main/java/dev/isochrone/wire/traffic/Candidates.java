@@ -22,6 +22,7 @@ public record Candidates(List<Candidate> candidates, Optional<String> paused) {
     WOULD_MOVE(2),
     /** The directory does not allow the move, for example because of residency. */
     REFUSED(3),
+    /** The rows may move later, for example once the region's majority has lasted longer. */
     WAITS(4);
 
     private final int number;
@@ -38,6 +39,9 @@ public record Candidates(List<Candidate> candidates, Optional<String> paused) {
   /**
    * Rows, and the region that makes most of their writes.
    *
+   * @param scope names the rows, which move together, such as those of one partition key
+   * @param home their present home
+   * @param to the region with the most writes
    * @param writes those of the region in the last period; under load, only the sampled ones
    * @param percent the region's share of the writes in that period
    * @param lasted for how long it has had the majority

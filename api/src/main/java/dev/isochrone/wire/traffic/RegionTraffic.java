@@ -58,8 +58,9 @@ public record RegionTraffic(
   }
 
   /**
-   * Whether a partition serves more than twice the average of the others, beyond the error. Never
-   * while a node is missing, because its partitions look idle.
+   * Whether a partition serves more than twice the average of the others. Rates are estimated from
+   * samples, so this must hold beyond their errors. Never while a node is missing, because its
+   * partitions look idle.
    */
   public boolean isUneven(PartitionTraffic partition) {
     Rate others =

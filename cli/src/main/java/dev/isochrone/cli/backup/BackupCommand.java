@@ -122,6 +122,11 @@ public final class BackupCommand extends CommandGroup {
           .json("restorable", table -> toJson(backup.moments(table)));
     }
 
+    /**
+     * How the backup keeps a table up to date. It is {@code copying} while its rows are copied
+     * whole. After that it is {@code followed} through its feed, or only {@code scanned} from time
+     * to time if it has no feed.
+     */
     private static String state(SavedTable table) {
       if (table.isGone()) {
         return "gone";

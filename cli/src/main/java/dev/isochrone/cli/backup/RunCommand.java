@@ -41,7 +41,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code isochrone backup run}. */
+/**
+ * {@code isochrone backup run}. The backup advances in <b>rounds</b>, each of which saves rows and
+ * changes for a given time, and then reports its progress.
+ */
 @Command(
     name = "run",
     description = {

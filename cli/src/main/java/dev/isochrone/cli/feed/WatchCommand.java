@@ -61,7 +61,11 @@ public final class WatchCommand extends FollowingCommand {
   @Mixin private ScopeOptions scope = new ScopeOptions();
   @Mixin private StartOption start = new StartOption();
 
-  /** Whether changes were printed after the last resolved time. */
+  /**
+   * Whether changes were printed after the last resolved time. A page is <b>resolved</b> if the
+   * changes so far are exactly those up to its time, and so are whole transactions. The text output
+   * says so only once after new changes.
+   */
   private boolean isUnresolved;
 
   @Override
@@ -73,6 +77,7 @@ public final class WatchCommand extends FollowingCommand {
     FeedPage last = null;
     try {
       while (wanted() > 0 && (last == null || end.isAfter(last.upTo()))) {
+        // Empty after a refusal that may end by itself. The loop then tries again.
         Optional<FeedPage> page = unlessPassing(() -> Optional.of(feed.next(wanted())));
         if (page.isPresent() && isSummary) {
           count(page.get().changes().size());

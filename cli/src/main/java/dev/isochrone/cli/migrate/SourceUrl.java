@@ -24,7 +24,9 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * The address of the source, in libpq's form. No message repeats it, since it may have a password.
+ * The address of the PostgreSQL database from which {@code isochrone migrate} copies, the
+ * <b>source</b>, in libpq's form. It also opens connections to the source. No message repeats the
+ * address, since it may have a password.
  */
 final class SourceUrl {
   private static final Set<String> PARAMETERS = Set.of("user", "sslmode", "sslrootcert");
@@ -42,6 +44,10 @@ final class SourceUrl {
       SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')\
       """;
 
+  /**
+   * The parts of the address as libpq's environment variables, such as {@code PGHOST}. In lower
+   * case and without {@code PG}, their names also serve as JDBC properties.
+   */
   private final Map<String, String> libpq = new HashMap<>();
 
   private final List<String> leftOut;
@@ -50,7 +56,12 @@ final class SourceUrl {
     this(url, environment, List.of());
   }
 
-  /** Parses the address of a database of which some schemas are left out. */
+  /**
+   * Parses an address.
+   *
+   * @param leftOut the schemas that the user excludes from the migration. Each connection has them
+   * in a setting, where queries of the source's catalog can read them
+   */
   SourceUrl(String url, Map<String, String> environment, List<String> leftOut)
       throws InputException {
     this.leftOut = List.copyOf(leftOut);

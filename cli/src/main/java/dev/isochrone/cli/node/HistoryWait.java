@@ -24,8 +24,12 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
   private static final int SILENCES_MAX = 5;
 
   /**
-   * Returns false, with a warning, if the node's state is unknown from the start. That is no
-   * failure, because a drain needs neither a running node nor the action {@code monitor}.
+   * Returns true once the node has deleted its replicas. Returns false, with a warning, if the
+   * node's state is unknown from the start. That is no failure, because a drain needs neither a
+   * running node nor the permission {@code monitor}.
+   *
+   * @throws RefusedException the node has answered and then fell silent, or has got partitions
+   * again
    */
   boolean await() throws RefusedException, InterruptedException {
     int answers = 0;

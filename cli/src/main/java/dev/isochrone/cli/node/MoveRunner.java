@@ -125,6 +125,7 @@ final class MoveRunner {
       }
       var _ = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       try {
+        // The call is idempotent, and returns the moves that have not ended.
         left = client.moves().replace(leaving, by, /* isDryRun= */ false);
       } catch (RefusedException e) {
         if (e.refusal().kind() == RefusalKind.NEVER) {

@@ -91,7 +91,12 @@ public final class WhereCommand extends ClientCommand {
     output.print(result.json("copies", copies));
   }
 
-  /** Describes the rule that selects the row's home region. */
+  /**
+   * Describes the rule that selects the row's home region. The home epoch tells whether the table's
+   * rule still decides: it is 1 for a row in its first home, 2 for a row whose key names a removed
+   * region, and at least {@code HomeVersions.FIRST} after a move. A multi-master row has the epoch
+   * 0.
+   */
   static String rule(TableSpec table, int homeEpoch) {
     HomeRule rule = ColumnView.describe(table).placement().rule();
     if (homeEpoch >= HomeVersions.FIRST) {

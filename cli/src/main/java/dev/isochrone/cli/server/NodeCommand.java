@@ -78,6 +78,7 @@ public final class NodeCommand extends Subcommand {
       if (stdin.isSet()) {
         lifetime.stopAtEndOf(System.in);
       }
+      // The reserve is a file that holds room on the disk, so that a node can start on a full disk.
       DiskReserve reserve = DiskReserve.in(settings.config().dataDir());
       reserve.releaseIfFull();
       NodeContext nodeContext = openContext(settings, lifetime, shutdown);

@@ -50,6 +50,10 @@ public final class TableChecks {
     }
   }
 
+  /**
+   * One row of the function's result: a kind of problem of the index or foreign key with this name,
+   * how often it was found and repaired, and the next step for the operator.
+   */
   private record Found(
       String name, String problem, long found, long repaired, String example, String next) {}
 
@@ -132,6 +136,7 @@ public final class TableChecks {
                   isClean ? ExitCode.DONE : ExitCode.NEGATIVE));
         } catch (SQLException e) {
           String why = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+          // A missing privilege or a failed login, which a later attempt would not change.
           boolean isRefused = String.valueOf(e.getSQLState()).matches("42501|28...");
           checks.add(
               new Check(

@@ -50,9 +50,14 @@ public final class PartitionReplicas {
   }
 
   /**
-   * Returns the nearest replica, then this partition's replicas with the likely leader first. The
-   * other near replicas come last, because they are probably as stale as the nearest one. They are
-   * only used if the partition's replicas are unreachable.
+   * Returns the order for a read that a near replica may serve if it is fresh enough. This
+   * partition, in the rows' home, is the fallback.
+   *
+   * <p>The nearest replica comes first, then this partition's replicas with the likely leader
+   * first. The other near replicas come last, because they are probably as stale as the nearest
+   * one. They are only used if the partition's replicas are unreachable.
+   *
+   * @param near the replicas that are near the client, the nearest first; not empty
    */
   List<Endpoint> withNearestFirst(List<Endpoint> near) {
     Set<Endpoint> order = new LinkedHashSet<>(near.subList(0, 1));

@@ -92,8 +92,9 @@ public record ScanRoute(
 
   /**
    * The route of a scan over several partition keys: any replica of the next partition, the nearest
-   * first. If the level may need the home and the table has only one, the home's replicas come
-   * second.
+   * first. Some levels accept a near replica only if it is fresh enough, and need the home
+   * otherwise. For these, the home's replicas come second if the table has only one home. The route
+   * names no home epoch (0), because the rows can have different ones.
    */
   private static ScanRoute forTable(
       RoutingTable routes,

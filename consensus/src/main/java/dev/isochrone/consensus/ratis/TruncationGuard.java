@@ -18,11 +18,15 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Holds back all other requests to a group until a request that replaces entries is answered.
+ * Holds back all other requests to a Raft group until an append request that replaces entries of
+ * this follower's log is answered.
  *
  * <p>Ratis 3.3.1 replaces entries in memory at once, but lowers its flush index only when the disk
- * follows. In between, {@link MatchIndexGuard} would report the new entries as stored. Must run
- * inside {@link GroupGate}. Thread-safe.
+ * follows. In between, {@link MatchIndexGuard}, which tells the leader what this member has
+ * flushed, would report the new entries as stored.
+ *
+ * <p>Must run inside {@link GroupGate}, which passes a group's requests one at a time under a lock.
+ * This guard holds the others back simply by blocking under that lock. Thread-safe.
  */
 final class TruncationGuard implements ServerInterceptor {
   /** After this time the member fails. Its requests stay held back until it is closed. */

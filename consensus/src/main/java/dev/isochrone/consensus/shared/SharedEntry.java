@@ -10,9 +10,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The proposals of several state machines as one log entry, with at most one proposal of each state
- * machine. If consecutive parts have the very same proposal object, the entry has its bytes only
- * once.
+ * The proposals of several state machines as one entry of the Raft log that they share. Each
+ * proposal is a <b>part</b>, and gets its own <b>section</b> of the entry. A state machine has at
+ * most one part in an entry. If consecutive parts have the very same proposal object, the entry has
+ * its bytes only once.
+ *
+ * <p>The entry's length is fixed at once, but its bytes only in {@code onAppend}, because state
+ * machines may change the content of their proposals until the log appends them.
  *
  * <p>An entry can instead say that some state machines leave the log. It then has no parts.
  */
@@ -42,7 +46,12 @@ public final class SharedEntry implements Proposal {
     }
   }
 
-  /** A plain entry has the bytes of its only part, without a section around them. */
+  /**
+   * Creates an entry with proposals.
+   *
+   * @param isPlain whether the entry is just the bytes of its only part, without a section around
+   * them. That is for a log whose only state machine is the one that founded it
+   */
   SharedEntry(List<Part<?>> parts, boolean isPlain) {
     this.isPlain = isPlain;
     this.parts = List.copyOf(parts);
@@ -65,7 +74,10 @@ public final class SharedEntry implements Proposal {
     return left;
   }
 
-  /** The encoded entry; empty until {@link #onAppend}, when the state machines complete theirs. */
+  /**
+   * The encoded entry. With parts, it has only zeros until {@link #onAppend}, when the state
+   * machines complete their proposals.
+   */
   @Override
   public byte[] entry() {
     return entry;

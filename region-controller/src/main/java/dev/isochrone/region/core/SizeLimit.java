@@ -62,6 +62,10 @@ final class SizeLimit {
    * The encoded size of a state, without the history of tables. That history has its own bound. It
    * also records the definition of a dropped table, so a drop would make no room if the history
    * counted.
+   *
+   * <p>The size is the sum of three parts: the tables, the <b>annex</b> (moved homes, the access
+   * policy and subjects), and the <b>core</b>, which is the rest. The sizes of the first two are
+   * cached, because these parts are large and change little.
    */
   private int sizeOf(GlobalDirectoryState state) {
     return codec.encode(state.core()).length()

@@ -8,7 +8,12 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.List;
 import java.util.Optional;
 
-/** A step in the removal of regions. */
+/**
+ * A step in the removal of regions. A removal is called a <b>departure</b>, and takes two commands.
+ * After {@code BeginDeparture} the departure is <b>pending</b>: the region takes no more writes,
+ * and the controllers ask all partitions to <b>flush</b>, that is, to get their outboxes to all
+ * peers. {@code EndDepartures} follows once they have.
+ */
 public sealed interface DepartureCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
@@ -37,7 +42,7 @@ public sealed interface DepartureCommand extends GlobalDirectoryCommand.Feature 
 
   /**
    * Removes the departing regions, and gives their rows new homes. Refused only while the cut of a
-   * failover is open.
+   * failover is open, that is, while its heirs still undo the failed region's last writes.
    *
    * @param departures those for which all partitions were flushed; nothing changes unless exactly
    * these are pending

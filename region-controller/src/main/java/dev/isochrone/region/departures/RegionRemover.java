@@ -123,7 +123,8 @@ public final class RegionRemover {
   /**
    * Checks an order, and builds its command and preview. It first applies the command to a copy of
    * the state, so that a refused command never reaches the log, which the first release may still
-   * read. If the departure has begun before, the survey's objections are ignored.
+   * read. It then asks all nodes for their status, which is the <b>survey</b>. If the departure has
+   * begun before, the survey's objections are ignored.
    */
   private CompletableFuture<Outcome<Plan>> plan(GlobalDirectoryState state, RemovalOrder order) {
     Optional<Origin> origin = state.origin(order.region());
@@ -144,6 +145,7 @@ public final class RegionRemover {
     GlobalDirectoryState begun = tried.state();
     Directory directory = begun.directory();
     Optional<RegionEntry> departing = directory.region(order.region());
+    // The command has removed a region without partitions at once, so there is nothing to survey.
     if (departing.isEmpty()) {
       return done(new Plan(draft, preview(begun, List.of())));
     }
@@ -182,6 +184,12 @@ public final class RegionRemover {
         : refused(Refusal.of(RefusalCode.REGION_BUSY, "a region has just joined; try again"));
   }
 
+  /**
+   * Builds the command for an order.
+   *
+   * @param sharedUpTo only for a lost region: all other regions have its versions up to this time.
+   * The trial before the survey passes MIN
+   */
   private BeginDeparture command(RemovalOrder order, Origin origin, HlcTimestamp sharedUpTo) {
     return new BeginDeparture(
         order.isLost()

@@ -22,7 +22,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The region directory: a region's nodes and the placement of its partitions. Immutable.
+ * The region directory: a region's nodes and the placement of its partitions. The region's
+ * controllers keep it, and <b>publish</b> it in the global directory, where other regions read it.
+ * Immutable.
+ *
+ * <p>A new directory takes two commands before all others: {@code Bind} says to which cluster and
+ * region it belongs, and {@code Place} puts the first partitions on the nodes that have registered
+ * in between.
  *
  * <p>Invariants: each change raises the version by one, and nothing else does; recorded logs are
  * the exception, because nodes and clients do not need them. A node id belongs to one data
@@ -32,11 +38,12 @@ import java.util.function.Consumer;
  * @param binding empty before the region is bound to its cluster
  * @param layout empty before the partitions are placed
  * @param logs by node and partition, the last committed entry that the node is known to have had on
- *     its disk. A disk that ends earlier was replaced by an older copy
- * @param moves by log, the changes of its nodes that are under way
+ * its disk. A disk that ends earlier was replaced by an older copy
+ * @param moves by Raft log, which several partitions can share, the changes of its nodes that are
+ * under way
  * @param leaving the nodes that shall store nothing, because an operator takes them away
- * @param former the removed nodes. Another disk must never get such a name, because a paused leader
- *     may still count its votes as those of the former node
+ * @param former the removed nodes, each with the id of its disk. Another disk must never get such a
+ * name, because a paused leader may still count its votes as those of the former node
  * @param keys the wrapped keys that encrypt the nodes' disks
  */
 public record RegionDirectoryState(

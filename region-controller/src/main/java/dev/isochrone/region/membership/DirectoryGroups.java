@@ -50,8 +50,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens this controller's members of the Raft groups of both directories. Each restore of a
- * directory founds a new group, the next {@link Generation}, which has its own id and files.
+ * Opens this controller's members of the Raft groups of both directories: the global one, and that
+ * of its own region. Its place in such a group is a <b>seat</b>. Each restore of a directory founds
+ * a new group, the next {@link Generation}, which has its own id and files.
+ *
+ * <p>A member of a group is a disk, not a controller. A controller that has lost its disk has lost
+ * its Raft votes, so its next disk gets the next number, and joins as a new member.
  *
  * <p>A controller whose checkpoint is lost continues from its log if that is complete, and
  * otherwise from the state of another member. Its votes and its log must be there in any case.
@@ -84,8 +88,9 @@ public record DirectoryGroups(
     Seat waiting = Seat.waiting(disk.member());
     Survey survey = roster.survey(roster.report(disk, waiting, waiting)).join();
     roster.learn(survey.global());
-    // A new disk founds no global group if the cluster already moves its votes. The configuration
-    // then no longer says who votes, so the disk waits to be admitted.
+    // A new disk founds no global group if the running cluster has begun to reassign which
+    // controllers vote. The configuration then no longer says who votes, so the disk waits to be
+    // admitted.
     boolean isLate = !disk.hasLogs() && roster.fetchNewest().hasMovingVotes();
     DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> region =
         DirectorySeat.open(

@@ -36,12 +36,18 @@ final class LogReports {
     return Optional.of(command).filter(due -> !state.apply(due).state().equals(state));
   }
 
-  /** Keeps a report only in memory, until this controller stops. */
+  /**
+   * Keeps a report without making a command due, for use while the format level does not allow that
+   * command. The report is only in memory, and is lost when this controller stops.
+   */
   synchronized void keep(NodeId node, SortedMap<Integer, LogPosition> logs) {
     waiting.put(node, logs);
   }
 
-  /** The state as it will be when all reports are recorded. */
+  /**
+   * The state as it will be when all reports are recorded. The disk of a starting node is checked
+   * against it, so that the newest reports count too.
+   */
   synchronized RegionDirectoryState addTo(RegionDirectoryState state) {
     return state.apply(new RecordLogs(waiting)).state();
   }

@@ -4,7 +4,9 @@ import dev.isochrone.region.directory.CommandResult;
 import java.util.function.BiFunction;
 
 /**
- * Defines one of the two directories: its empty state, apply function and codecs.
+ * Defines one of the two directories that controllers replicate with Raft: the global one, or that
+ * of their own region. It has the directory's empty state, its apply function, and the codecs of
+ * its commands ({@code C}) and states ({@code S}).
  *
  * @param kind number in the checkpoint, so that the directories can't be confused; 1 to 255
  * @param empty state before the first command

@@ -22,7 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Adds tables to the directory, and purges kept ones if they need the room. Pure functions. */
+/**
+ * Adds tables to the directory. The directory has room for a limited number of tables. Dropped
+ * tables are <b>kept</b> in it for an undrop, and count too, so this class purges kept tables if
+ * the new ones need the room. Pure functions.
+ */
 record NewTables(GlobalDirectoryState state) {
   private static final Summary<TableSpec, Long> NAMES = Summary.sum(NewTables::countNames);
 
@@ -41,7 +45,11 @@ record NewTables(GlobalDirectoryState state) {
         Optional.empty());
   }
 
-  /** The same version with these tables, which have the next ids. */
+  /**
+   * Returns the state with these tables, which must have the next table ids. It does not raise the
+   * directory's version. Each table also takes over the moved homes of a related table, and gets
+   * heirs for regions that are failed over or removed.
+   */
   GlobalDirectoryState add(List<TableSpec> tables) throws RefusedException {
     if (tables.isEmpty()) {
       return state;
@@ -94,6 +102,10 @@ record NewTables(GlobalDirectoryState state) {
                     + "; try again when 'isochrone relocation status' shows the end"));
   }
 
+  /**
+   * Purges kept tables, each together with its indexes and sequences, until the new tables fit.
+   * Refuses if they don't fit when none is left.
+   */
   private GlobalDirectoryState withRoomFor(List<TableSpec> tables) throws RefusedException {
     int names = countNames(tables);
     GlobalDirectoryState room = state;
@@ -125,6 +137,10 @@ record NewTables(GlobalDirectoryState state) {
     return NAMES.of(tables).intValue();
   }
 
+  /**
+   * What a table counts against the limit on <b>names</b>: its columns, and the values, ranges or
+   * regions that its home rule lists.
+   */
   private static int countNames(TableSpec table) {
     HomeRule rule = table.placement().rule();
     int mapped =

@@ -8,13 +8,23 @@ import dev.isochrone.region.directory.IdCounters;
 import java.util.Optional;
 
 /**
- * Sets table ids aside that no table will get as its id. SQL gives them to new tables as their
- * <b>first id</b>, the id that identifies a table through all its replacements.
+ * Reserves {@code COUNT} consecutive numbers from the directory's counter of table ids, for SQL to
+ * give to new tables.
+ *
+ * <p>A table has two ids. Its present id changes whenever a load or rewrite replaces the table. Its
+ * <b>first id</b> stays, and so identifies the table through all replacements. The reserved numbers
+ * serve only as first ids: no table gets one as its present id.
+ *
+ * @param requestId the directory remembers it for a while, so that a repetition reserves nothing
+ * more
  */
 public record ReserveTableIds(String requestId) implements GlobalDirectoryCommand.Feature {
   public static final int COUNT = 64;
 
-  /** The least of the ids, unless the directory has forgotten the request. */
+  /**
+   * The least of the ids that this request has reserved. Empty before the command is applied, and
+   * once the directory has forgotten the request.
+   */
   public Optional<Integer> findFirst(GlobalDirectoryState state) {
     return state.numbers().tableCreatedBy(requestId);
   }

@@ -94,8 +94,11 @@ public final class Logins implements AutoCloseable {
   private record Guesser(String address, Optional<Principal> user) {}
 
   /**
-   * The key under which the check of a password is remembered. A new password changes the user's
-   * {@code key}, so earlier successes no longer match.
+   * The key under which the check of a password is remembered.
+   *
+   * @param key what the cluster stores of the user's password. A new password changes it, so
+   * earlier successes no longer match
+   * @param password a keyed hash of the password that was tried
    */
   private record Attempt(String user, String address, PasswordKey key, HashCode password) {}
 
@@ -136,7 +139,8 @@ public final class Logins implements AutoCloseable {
   /**
    * Checks the password of a connection, and records the attempt in the audit log. A pool opens
    * many connections at once, so equal attempts share one check, and a success counts for five
-   * minutes.
+   * minutes. Unlike a token, the resulting proof has no expiry, which {@code Long.MAX_VALUE} stands
+   * for.
    */
   CompletableFuture<Outcome<Proof>> prove(String user, String password, String address) {
     Attempt attempt =
@@ -164,8 +168,9 @@ public final class Logins implements AutoCloseable {
         user,
         address,
         check.whenComplete((outcome, fault) -> {
-          // Only successes stay remembered. A remembered password is never refused as BUSY, so that
-          // refusal tells that the password is not the remembered one, and counts as a wrong guess.
+          // Only successes stay remembered. A remembered password needs no hashing, and so is never
+          // refused as BUSY. That refusal therefore tells a guesser that the password is not the
+          // remembered one, and counts as a wrong guess.
           boolean isForgotten =
               !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
           if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
@@ -296,7 +301,11 @@ public final class Logins implements AutoCloseable {
 
   /**
    * Checks a password on the hashing thread. If it is right, the result is that of {@code then},
-   * which gets the user's stored key and key pair.
+   * which gets the user's stored key and key pair. The pair is derived from the password, and signs
+   * the user's tokens.
+   *
+   * <p>An unknown user is checked against {@code Passwords.NONE}, so that the refusal takes as long
+   * as that of a wrong password.
    */
   private <T> CompletableFuture<Outcome<T>> withPassword(
       String user,

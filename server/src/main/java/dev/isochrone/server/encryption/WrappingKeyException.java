@@ -1,6 +1,9 @@
 package dev.isochrone.server.encryption;
 
-/** A wrapping key could not be used. The message names the key and the cause, never a secret. */
+/**
+ * A <b>wrapping key</b> could not be used. That is a key in a file or a key service, which encrypts
+ * ("wraps") the keys that encrypt data. The message names the key and the cause, never a secret.
+ */
 public final class WrappingKeyException extends Exception {
 
   /** Why the call failed. */

@@ -37,6 +37,10 @@ import java.util.stream.Stream;
  *   rows/       rows and their changes; see {@link Chain}
  * </pre>
  *
+ * <p>A <b>chain</b> is a full copy of a table, followed by its later changes. The <b>writer</b> is
+ * the process that continues the backup. It writes files first, and then commits a manifest that
+ * names them. Its id is in the manifest, and in the names of its files.
+ *
  * <p>The files in the three folders are compressed, and encrypted with the data key. The encryption
  * binds each file to its name, so a file that was renamed, or comes from another backup, is
  * recognised.
@@ -268,7 +272,10 @@ public final class Archive {
     return obsolete.size();
   }
 
-  /** After a prune, destroys what the store keeps of the deleted files. Returns why some remain. */
+  /**
+   * After a prune, destroys what the store still keeps of the deleted files, as a bucket with
+   * versions does. Returns why some remain.
+   */
   public Optional<String> purge() throws IOException {
     Manifest newest = manifest();
     Predicate<String> isObsolete = obsoleteFiles(newest);

@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reconstructs how tables were created, altered and dropped between two catalogs, where the
- * directory has no record of it. That happens if the directory was below format level 4, or has
- * forgotten the changes. Pure; used once.
+ * Reconstructs how tables were created, altered and dropped between two <b>catalogs</b>, the copies
+ * of the directory that a backup saves from time to time. A restore to a moment between them needs
+ * to know that. Normally the directory records these changes. It has no record if it was below
+ * format level 4, or has forgotten them. Pure; used once.
  *
  * <p>The class compares the tables at both ends of this gap. The catalogs give the times of drops
  * and loads. A new table is assumed to exist from the earliest possible time. If SQL has altered a

@@ -86,9 +86,10 @@ record Destination(Directory directory, TableSpec table) {
   }
 
   /**
-   * Records from which saved table the new one is restored, so that erasures find both. The number
-   * of the copy hashes the cluster's last table id with the new name. It is unique, because no two
-   * tables are created under one name after the same id.
+   * Records from which saved table the new one is restored, so that erasures find both. Each table
+   * that is restored from one original is a <b>copy</b> of it, with its own number. That number
+   * hashes the cluster's last table id with the new name. It is unique, because no two tables are
+   * created under one name after the same id.
    */
   private static Ancestry ancestry(Selection.Part part, Directory cluster) {
     ByteWriter copy =
@@ -102,7 +103,10 @@ record Destination(Directory directory, TableSpec table) {
         Murmur3.of(copy.toBytes()).low());
   }
 
-  /** The locality global can't be created any more, and means the same as regional by table. */
+  /**
+   * The saved placement with the cluster's regions. {@code TableLocality.GLOBAL} can't be created
+   * any more, and becomes {@code REGIONAL_BY_TABLE}, which means the same.
+   */
   private static TableSpec.Placement placement(
       TableSpec.Placement old, RegionMap regions, Set<Region> allowed) {
     TableLocality locality =

@@ -37,18 +37,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * All erasures that a restore must respect, whatever its moment. They come from the table {@code
- * backups.erasures}, both in the backups and in the cluster. It takes about 200 bytes for each
- * erasure. Not thread-safe.
+ * All erasures that a restore must respect, whatever its moment, so that it does not bring erased
+ * rows back. They come from the table {@code backups.erasures}, both in the backups and in the
+ * cluster. It takes about 200 bytes for each erasure. Not thread-safe.
  *
- * <p>A record names its table by an {@code ErasureScope}. Records of release 0.3.0 have only the
- * table's name, and go to {@link NamedErasures}.
+ * <p>A record's key is a digest of the erased key prefix, so the table reveals no keys. Its fields
+ * have the time, and an {@code ErasureScope} that names the table and the key columns. Records of
+ * release 0.3.0 have only the table's name, and go to {@link NamedErasures}.
  */
 final class Erasures {
+  /** The cluster from which the backups were taken. */
   private final ClusterId source;
   private final Map<Kind, ErasedPrefixes> byScope = new HashMap<>();
   private final NamedErasures byName;
 
+  /**
+   * What a group of erasures has in common.
+   *
+   * @param homes present only for erasures that follow foreign keys. If their prefixes are unique
+   * only within a residency domain, it lists that domain's homes
+   */
   private record Kind(ErasureScope scope, Optional<String> homes) {
     ErasedPrefixes newPrefixes() {
       return new ErasedPrefixes(

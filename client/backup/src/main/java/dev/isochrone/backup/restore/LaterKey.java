@@ -34,7 +34,11 @@ record LaterKey(Table table, List<ErasureScope.Field> fields) {
 
   private static final Pattern UUID_DIGITS = Pattern.compile("\\p{XDigit}{32}");
 
-  /** Whether the table has all the fields, and no rewrite has computed their values anew. */
+  /**
+   * Whether the later key can be computed from a saved row: the table has all the fields, and no
+   * rewrite has computed their values anew. The version of a field identifies the last rewrite that
+   * has replaced its values, so equal versions mean comparable values.
+   */
   boolean isDerivable() {
     Ancestry ancestry = table.spec().attributes().ancestry();
     return fields.stream()

@@ -17,7 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** The gRPC service {@code isochrone.internal.v1.Voters}. Neither function may block. */
+/**
+ * The gRPC service {@code isochrone.internal.v1.Voters}, by which a controller tells the others
+ * whether it votes in the directories. It also takes an operator's order to restore a directory.
+ * Neither function may block.
+ *
+ * @param self reports this controller's <b>seats</b>: its places in the Raft groups of the global
+ * directory and of its region's directory
+ * @param restore rebuilds a directory whose majority is lost for good, from the copies that nodes
+ * and controllers have
+ */
 public record VotersService(
     Supplier<ControllerReport> self,
     BiFunction<RestoreOrder, InternalCaller, CompletableFuture<Outcome<RestoreReport>>> restore)

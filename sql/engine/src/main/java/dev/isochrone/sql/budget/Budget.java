@@ -59,6 +59,7 @@ public final class Budget implements AutoCloseable {
   }
 
   private final NodeBudget node;
+  /** The node's memory that is reserved for what the session keeps. */
   private final SharedMemory.Share share;
   private final List<LongSupplier> keepers = new ArrayList<>();
   /** What this session has added to the usage of each of its groups. */
@@ -69,6 +70,9 @@ public final class Budget implements AutoCloseable {
   /** The role comes first. Work without a session has no groups. */
   private List<Group> groups = List.of();
 
+  /**
+   * The memory of the session's private rows, such as those of temporary tables. It counts as kept.
+   */
   private long rowBytes;
   private ObjLongConsumer<Integer> pages = (table, bytes) -> {};
 
@@ -177,7 +181,7 @@ public final class Budget implements AutoCloseable {
     keepers.add(keptBytes);
   }
 
-  /** Counts private rows that arrive in memory, or leave it. */
+  /** Counts private rows, which only this session sees, as they arrive in memory or leave it. */
   public void addRows(long bytes) {
     rowBytes += bytes;
   }

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the catalog says about domains and their checks. */
+/**
+ * Fills the rows of {@code pg_catalog} and {@code information_schema} that describe the types of
+ * {@code CREATE DOMAIN} and their checks. These domains are unrelated to residency domains.
+ */
 final class DomainRows {
   /** A check of a domain. */
   record Check(SqlObject domain, Part.Check part) {
@@ -53,6 +56,7 @@ final class DomainRows {
         : Stream.empty();
   }
 
+  /** Adds the checks to {@code pg_constraint}. */
   static void constraints(Visible visible, Rows rows) {
     for (Check check : checks(visible.schema())) {
       rows.add()
@@ -84,6 +88,7 @@ final class DomainRows {
         });
   }
 
+  /** Fills {@code information_schema.domains}. */
   static void domains(Visible visible, Rows rows) {
     for (Schema.UserType each : visible.schema().userTypes()) {
       each.type()
@@ -101,6 +106,7 @@ final class DomainRows {
     }
   }
 
+  /** Fills {@code information_schema.domain_constraints}. */
   static void standardConstraints(Visible visible, Rows rows) {
     for (Check check : checks(visible.schema())) {
       add(rows, check)
@@ -111,6 +117,7 @@ final class DomainRows {
     }
   }
 
+  /** Adds the checks to {@code information_schema.check_constraints}. */
   static void clauses(Visible visible, Rows rows) {
     checks(visible.schema())
         .forEach(check -> add(rows, check).set("check_clause", "(" + check.text() + ")"));

@@ -39,6 +39,11 @@ import java.util.stream.Stream;
  * Gathers the input of the advice on localities: the tables that the user may see, and the
  * statements that the nodes have observed on them. It translates these into a {@link Workload}, in
  * which each table has the {@link Choice}s of locality that are open to it.
+ *
+ * <p>The advice searches among these choices, starting from a <b>guess</b> that goes by foreign
+ * keys and names. To <b>spread</b> a table is to give it a locality. A table <b>follows</b> a
+ * foreign key if each row lives in the home of its parent. The <b>footprint</b> of a statement says
+ * how it finds and writes rows, without any values.
  */
 final class LocalityModel {
   /**
@@ -260,7 +265,9 @@ final class LocalityModel {
   }
 
   /**
-   * Whether a table has or can get a locality. A column without a field holds the whole document.
+   * Whether a table has or can get a locality. Tables with subjects, materialized views,
+   * partitioned tables and their partitions can't. Nor can a table with a column that shows the
+   * whole document, which is the column without a field.
    */
   private boolean canSpread(Table table) {
     return table.locality().isPresent()

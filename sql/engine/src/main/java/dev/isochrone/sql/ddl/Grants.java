@@ -32,7 +32,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs {@code GRANT}, {@code REVOKE} and {@code ALTER DEFAULT PRIVILEGES}. */
+/**
+ * Runs {@code GRANT}, {@code REVOKE} and {@code ALTER DEFAULT PRIVILEGES}. A {@code Guarded} is
+ * anything that has an owner and privileges, such as a table or a schema. Its {@code Protection}
+ * has the access lists ({@code Acl}) of the object and of its columns.
+ *
+ * @param change the privileges, the grantees, and whether they are granted or revoked
+ */
 record Grants(Edit edit, AclChange change) {
   void run(ChangeAcls statement) {
     edit.authorize();
@@ -175,6 +181,11 @@ record Grants(Edit edit, AclChange change) {
         : named;
   }
 
+  /**
+   * Applies the statement for one privilege to a list, for all grantees and in the name of this
+   * grantor. With {@code isOption}, a grant includes the grant option, and a revocation takes only
+   * that option.
+   */
   private Acl changed(Acl before, String grantor, Privilege privilege) {
     Acl acl = before;
     Set<Privilege> one = Set.of(privilege);
@@ -227,6 +238,10 @@ record Grants(Edit edit, AclChange change) {
     }
   }
 
+  /**
+   * Changes the privileges that a creator's future objects get in a database or schema ({@code
+   * place}). A list that equals {@code initial} is not stored.
+   */
   private void setDefault(Guarded place, String creator, Acl initial) {
     Acl acl = place.protection().defaultOf(creator, change.kind()).orElse(initial);
     List<Protection.Default> all = new ArrayList<>(place.protection().defaults());

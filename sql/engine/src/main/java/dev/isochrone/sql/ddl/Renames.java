@@ -27,6 +27,10 @@ import java.util.function.UnaryOperator;
 /**
  * Renames objects, and moves them to other schemas. The stored texts that name them, such as views
  * and defaults, are amended.
+ *
+ * <p>Every object of SQL, even a view or a type, is stored as a table of the directory. That
+ * table's <b>stored name</b> is derived from the name in SQL, and can differ from it. A rename
+ * changes both. Indexes and constraints are instead <b>parts</b> of their table's definition.
  */
 final class Renames {
   private Renames() {}
@@ -138,6 +142,7 @@ final class Renames {
     return !Temporary.has(member.spec()) && !(body instanceof AddOn);
   }
 
+  /** Gives an object another stored name, and the name {@code name} in SQL. */
   private static void move(Edit edit, SqlObject object, TableName stored, String name) {
     TableSpec old = object.spec();
     // Storing the definition under its old name first gives it an id of its own if it has none.
@@ -147,6 +152,11 @@ final class Renames {
         edit.schema().object(old.name()).orElseThrow().definition().named(stored, name));
   }
 
+  /**
+   * Amends the texts that name the moved objects.
+   *
+   * @param schemas gives the new name of each schema in a view's search path
+   */
   private static void follow(Edit edit, List<SqlObject> moved, UnaryOperator<String> schemas) {
     StoredTexts.rename(edit, moved);
     RenamedViews.followObjects(edit, moved, schemas);

@@ -57,7 +57,10 @@ final class SequenceHomes {
     move(editor, sequence, placement, homes);
   }
 
-  /** Applies the placement that a dump has added to a sequence's comment, and returns the rest. */
+  /**
+   * Applies the placement that a dump has added to a sequence's comment, and returns the comment
+   * without it. Any other comment is returned unchanged.
+   */
   static Definition.Comment takePlacement(Editor editor, Definition.Comment comment) {
     List<Option> options =
         comment
@@ -111,8 +114,9 @@ final class SequenceHomes {
     }
     Placement placement = now.spec().placement();
     for (Sequence sequence : view.schema().sequencesOf(now)) {
-      // One counter serves a table in one region, and a table that has residency by home but no
-      // homes by row if its sequence has a single residency.
+      // If the table now has one home, its sequences get one counter there. A sequence with a
+      // single residency also gets one counter if its table has residency by home, but no homes by
+      // row. `anchor` picks that counter's region among the table's homes, preferring this one.
       if (isPlaced
           && (placement.rule() instanceof HomeRule.Pinned
               || (placement.isResidentByHome()
@@ -181,6 +185,12 @@ final class SequenceHomes {
     return sequence.definition().with(sequence.definition().setbacks(), homes);
   }
 
+  /**
+   * Gives a sequence another placement, unless it has it. Its counters start again after all values
+   * that it may have handed out.
+   *
+   * @param homes those of a regional sequence; empty for a single counter
+   */
   private static void move(
       Editor editor, Sequence sequence, Placement placement, Optional<Homes> homes) {
     if (placement.equals(sequence.spec().placement())

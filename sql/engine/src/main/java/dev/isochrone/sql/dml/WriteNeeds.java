@@ -30,9 +30,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Collects the {@link RegionNeeds} of one write: its keys, indexes, claims, foreign keys and
- * cascades. It imitates the steps of the row writer without a row, and adds a {@link Need} for
- * each, with the round trips that the step takes at most.
+ * Predicts which regions one {@code INSERT}, {@code UPDATE} or {@code DELETE} must ask, for its
+ * keys, indexes, claims, foreign keys and cascades. {@code EXPLAIN} prints these {@link
+ * RegionNeeds}, and they decide whether the statement is forwarded to another region.
+ *
+ * <p>The class imitates the steps of the row writer without a row, so it must change when that
+ * writer does. It adds a {@link Need} for each step, with the round trips that the step takes at
+ * most. The <b>near</b> home is the one that belongs to the region that would run the statement,
+ * and a <b>far</b> partition is in another region.
  */
 final class WriteNeeds {
   private enum Kind {
@@ -66,10 +71,14 @@ final class WriteNeeds {
   /** The cascades that were followed, each as its key, edit and frequency. */
   private final Set<List<Object>> cascades = new HashSet<>();
 
-  /** Finds or makes the statement's own rows. */
+  /**
+   * The plan that finds or makes the statement's own rows. For an insert, it gives their values.
+   */
   private Node source = Values.oneRow();
 
-  /** How often the needs arise that are being added. */
+  /**
+   * How often the needs arise that are being added: once for the statement, or once for each row.
+   */
   private Per per = Per.STATEMENT;
 
   /**
@@ -255,9 +264,10 @@ final class WriteNeeds {
   }
 
   /**
-   * Returns the regions that have the claims of the changed values. All strings have the table's
-   * anchor as their arbiter. An inserted id has the arbiter of its value, which is near if this
-   * region makes the id. A deletion asks no arbiter if it may leave its claims behind.
+   * Returns the regions that have the claims of the changed values. All strings (category {@code
+   * S}) have the same arbiter: one fixed home of the table, its anchor. An inserted id has the
+   * arbiter of its value, which is near if this region makes the id. A deletion asks no arbiter if
+   * it may leave its claims behind.
    */
   private Set<Region> arbiters(Edit edit, Index claims) {
     Table table = edit.table();

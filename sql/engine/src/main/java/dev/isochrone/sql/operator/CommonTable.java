@@ -34,6 +34,10 @@ public final class CommonTable {
     return plan;
   }
 
+  /**
+   * Counts one mention of the table's name, and returns the node that reads the table's rows into
+   * these slots.
+   */
   public Node use(List<ValueSlot> outputs) {
     uses++;
     return new Use(this, outputs);
@@ -44,11 +48,18 @@ public final class CommonTable {
     hasAllUses = true;
   }
 
-  /** Whether its plan can take the place of its use. */
+  /**
+   * Whether the planner can put the query itself in the place of its only use, instead of keeping
+   * its rows. That is certain only once no further use can follow.
+   */
   public boolean canInline() {
     return hasAllUses && uses == 1 && !isPlanned && !plan.isVolatile();
   }
 
+  /**
+   * Lets the planner transform the query, however many uses ask for it. Only the first call has an
+   * effect.
+   */
   public void planOnce(UnaryOperator<Node> planner) {
     plan = isPlanned ? plan : planner.apply(plan);
     isPlanned = true;

@@ -21,7 +21,12 @@ import java.util.stream.LongStream;
  * hashes the right side, runs a left join, and then returns the right rows that no left row has
  * matched.
  *
- * @param scalars the conditions
+ * <p>A cursor returns no row objects. Each step writes the current row's values into <b>slots</b>
+ * of the {@code Execution}, where expressions read them.
+ *
+ * @param right its {@code keys} are the hashed expressions over a right row, and its {@code values}
+ * those over a left row that must equal them
+ * @param scalars the conditions that a pair with equal keys must also meet
  * @param position a slot for the number of each right row, by which the matched rows are noted
  */
 public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot position)

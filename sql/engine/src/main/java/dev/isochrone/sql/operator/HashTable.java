@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hash table of a join: encoded rows, found by the values of their keys. Immutable.
  *
- * <p>It stores only the hash of each row's keys. A search loads each row with the wanted hash into
- * the slots, and computes the keys again to compare them.
+ * <p>A cursor returns no row objects. It loads each row into <b>slots</b> of the {@code Execution},
+ * where expressions read its values. The table stores only the hash of each row's keys. A search
+ * loads each row with the wanted hash into the slots, and computes the keys again to compare them.
  *
  * @param slots take the values of a found row
  * @param keys expressions that read only {@code slots}
@@ -33,6 +34,7 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
   static final int SPREAD = 0x9E3779B9;
 
+  /** {@code hasUniqueKeys} gives up after so many rows whose hashes collide. */
   private static final int COLLISIONS_MAX = 1_000;
 
   /** Takes all rows of a cursor. */
@@ -84,12 +86,19 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
           ? OptionalInt.empty()
           : OptionalInt.of(hash(keys, wanted));
     } catch (SqlException e) {
+      // An error that the values cause, such as a failed cast, is left to the search. Any other
+      // error is thrown again.
       Fallback.requireOfValue(e); // The search may never come.
       return OptionalInt.empty();
     }
   }
 
-  /** Keeps the rows of a batch whose values have the hash of a key. It decodes no row. */
+  /**
+   * Filters a batch of the join's other side: it keeps the rows whose values have the hash of a key
+   * in this table, and so may find a partner. It decodes no row.
+   *
+   * @param values one column of the batch for each key
+   */
   void retainCandidates(Batch batch, Vector[] values) {
     int[] hashes = new int[batch.size()];
     for (int key = 0; key < values.length; key++) {

@@ -29,6 +29,12 @@ import java.util.stream.Stream;
  * to beat a scan, such as one for {@code id = 7}, becomes the scan's own path. Paths that may or
  * may not, such as one for {@code price > $1}, become <b>trials</b>, which each run tests on their
  * first rows.
+ *
+ * <p>A path is <b>whole</b> if its equalities give a value for each column of the index. It is
+ * <b>spread</b> if they lack a part of the partition key, so that its rows lie in all partitions.
+ * It is <b>fixed</b> if its values stay the same throughout one execution, unlike those that come
+ * from the outer row of a join. {@code Index.isKey} means the table's own stored key, and {@code
+ * prefixMin} is the number of leading columns whose values a lookup needs.
  */
 final class IndexChoice {
   /**

@@ -46,8 +46,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A table is <b>tied</b> if a valid {@code home_of} key keeps its committed rows in the homes of
- * their parents. {@link Strays} says when children can still be away from their parent within a
- * transaction.
+ * their parents. Within a transaction, a child can still be away from its parent for a while.
+ * {@link Strays} has the homes in which the transaction may have separated the two, and a search of
+ * one of these homes includes the others.
+ *
+ * <p>The <b>prefixes</b> of a lookup are the wanted values of its index's leading columns: {@code a
+ * IN (1, 2)} has two. A {@code Guard} says how a read is protected beyond the isolation level, for
+ * example by a lock.
  */
 public record HomeSearch(
     TableReader reader, SqlTransaction transaction, Context context, Table table) {

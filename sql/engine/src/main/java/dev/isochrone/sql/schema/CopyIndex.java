@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopyIndex {
   private static final int POSITION_BYTES_MAX = 256;
+  /** The position of a row whose values can't be computed. Every {@code filter} includes it. */
   private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {-1});
 
   private final Index index;
   private final IndexValues encoding;
+  /** The positions in the table of the columns that the index reads. */
   private final List<Integer> inputs;
   private final ColumnReader reader;
   private final long id;
@@ -48,7 +50,8 @@ public final class CopyIndex {
   }
 
   /**
-   * Changes with {@code REINDEX}, and with every definition that could give a row another position.
+   * A hash of all that decides the positions of rows. It changes with {@code REINDEX}, and with
+   * every definition that could give a row another position.
    */
   public long id() {
     return id;
@@ -77,6 +80,7 @@ public final class CopyIndex {
   public Optional<Bytes> position(Bytes tuple, Bytes document) throws FormatException {
     try {
       @Nullable Object[] values = reader.read(new RowBytes(tuple, document));
+      // The last element of a row is for its key, and stays null here.
       @Nullable Object[] row = new Object[index.table().columns().size() + 1];
       for (int i = 0; i < values.length; i++) {
         row[inputs.get(i)] = values[i];
@@ -87,7 +91,11 @@ public final class CopyIndex {
     }
   }
 
-  /** Selects at least the rows that have one of the prefixes, and next values within the bounds. */
+  /**
+   * Returns the ranges of positions that a lookup must read. They have all rows whose leading index
+   * values equal one of the prefixes, and whose next values are within the bounds. They can have
+   * other rows too, because long positions are cut, and because they include {@code UNKNOWN}.
+   */
   public IndexFilter filter(
       List<List<@Nullable Object>> prefixes, Optional<Bound> lower, Optional<Bound> upper) {
     RangeSet<Bytes> positions = TreeRangeSet.create();
@@ -103,11 +111,15 @@ public final class CopyIndex {
     return new IndexFilter(id, positions);
   }
 
-  /** The key of a row's entry. It is in each range of a {@link #filter} that has the position. */
+  /**
+   * The key of a row's entry in the index: its position, a zero byte, and the row's stored key. If
+   * a range of a {@link #filter} contains the position, it also contains this key.
+   */
   public static Bytes entry(Bytes position, StoredKey row) {
     return new ByteWriter().raw(position).u8(0).raw(row.bytes()).toBytes();
   }
 
+  /** A bound above all entries with this position, because these continue with a zero byte. */
   private static Bytes after(Bytes position) {
     return new ByteWriter().raw(position).u8(1).toBytes();
   }

@@ -28,13 +28,18 @@ import java.util.stream.Stream;
 
 /**
  * The decoded definitions of all stored tables, with maps that find them by OID, id, name and use.
+ * Every object of SQL, even a schema, type or view, is stored as a table with a definition.
  * Immutable.
+ *
+ * <p>An object has several numbers. Its table has a present id, which a load or rewrite replaces,
+ * and a <b>first id</b>, which stays and gives the OID. The id of {@code withId} and {@code using}
+ * is a third one, which the definition stores, and by which other definitions refer to the object.
  *
  * <p>After DDL, {@code with} returns the next instance. It decodes only the tables that have
  * changed, and those that get an OID or a type from them.
  *
- * <p>The objects are ordered by their <b>rank</b>: schemas first, then types, then the other
- * objects, each by their age. All lists have this order.
+ * <p>Decoding takes three <b>passes</b>: schemas first, then types, then the other objects. The
+ * objects are ordered by their <b>rank</b>: by pass, and then by age. All lists have this order.
  */
 record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   static final Definitions NONE =
@@ -43,6 +48,10 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   private static final Grouping<Integer, Decoded> BY_OID = by(object -> List.of(object.oid()));
   private static final Grouping<Integer, Decoded> BY_FIRST_OID =
       by(object -> List.of(firstOid(object.spec())));
+  /**
+   * Leaves out the objects without an id, and the copies that a restore has made under another
+   * name, which have the id of their original.
+   */
   private static final Grouping<Long, Decoded> BY_ID =
       by(object -> (object.id() == 0 || object.isCopy()) ? List.of() : List.of(object.id()));
   private static final Grouping<TableName, Decoded> BY_STORED_NAME =

@@ -27,8 +27,9 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   }
 
   /**
-   * The home key, if it guarantees that each committed row is in the home of its parent. That needs
-   * a valid key, and no second key of its column that leads to other rows with homes.
+   * The home key, which is the result of {@code homeKey}, if it ties the homes: each committed row
+   * is then in the home of its parent. That needs a valid key, and no second key of its column that
+   * leads to other rows with homes.
    */
   public static Optional<Reference> ofHomes(Schema schema, Table child) {
     List<Reference> keys =
@@ -148,6 +149,10 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
         || (parent.isGlobal() && ofParent.isEmpty());
   }
 
+  /**
+   * Whether the types at position {@code i} of the key fit. For an enum (category {@code E}), the
+   * parent's type must have all labels of the child's.
+   */
   private boolean hasMatchingTypes(int i) {
     Type from = childType(i);
     Type to = parentType(i);
@@ -159,7 +164,10 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return canCompare(child, parent) || mixesPadding(child, parent);
   }
 
-  /** Whether it ties a column of type {@code char} to a column of another text type. */
+  /**
+   * Whether the key pairs a column of type {@code char}, whose values are padded with spaces, with
+   * a column of another text type.
+   */
   public boolean mixesPadding() {
     return IntStream.range(0, key.columns().size()).anyMatch(this::mixesPadding);
   }

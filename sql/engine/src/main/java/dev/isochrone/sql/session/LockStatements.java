@@ -29,7 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** {@code LOCK}, and the functions for advisory locks. */
+/**
+ * {@code LOCK}, and the functions for advisory locks.
+ *
+ * <p>Besides the privileges of SQL, the cluster's grants apply. {@code store().admit} checks them
+ * and audits the request, but takes no lock.
+ */
 final class LockStatements {
   /** The value of the type void. */
   private static final String VOID = "";

@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The shared state of a session's {@link PrivateRows}: one limit for their memtables, their
- * temporary files, and one counter that numbers all their writes. A <b>mark</b> is a value of that
- * counter, so one mark names a state of all tables, for reads and rollbacks. A scratch holds no
- * memory or files until rows are written. Not thread-safe.
+ * The shared state of a session's {@link PrivateRows}, each of which has the puts and deletions of
+ * one table that only the session sees. They share one limit for their memtables, their temporary
+ * files, and one counter that numbers all their writes. A <b>mark</b> is a value of that counter,
+ * so one mark names a state of all tables, for reads and rollbacks. A scratch holds no memory or
+ * files until rows are written. Not thread-safe.
  */
 public final class Scratch {
   /** The mark that shows all writes. */
@@ -67,8 +68,9 @@ public final class Scratch {
   }
 
   /**
-   * Ends a transaction: frees all rows except the kept ones, and makes all marks and scans invalid.
-   * The kept rows may later forget their deletions. It can't fail.
+   * Ends a transaction: frees all rows except the kept ones, such as those of temporary tables, and
+   * makes all marks and scans invalid. No mark needs the old versions of the kept rows any more, so
+   * a later compaction may drop them, and the deletions too. It can't fail.
    */
   public void keepOnly(Collection<PrivateRows> kept) {
     ended = sequence;

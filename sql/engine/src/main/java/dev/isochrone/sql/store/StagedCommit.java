@@ -12,6 +12,10 @@ import java.util.Optional;
  * Commits definitions together with any number of rows. The rows go to hidden tables, and one
  * change of the directory decides. Not thread-safe. Calls block, and throw {@code SqlException}.
  *
+ * <p>A caller closes the tables on whose rows it relies, uploads its rows, and then calls {@code
+ * commit} or {@code rollBack}. The other methods are variants that keep tables open for longer, or
+ * save steps.
+ *
  * <p>Tables are given as the transaction sees them. They have the ids of their stored forms, and
  * new ones a provisional id.
  */
@@ -88,15 +92,20 @@ public interface StagedCommit {
    */
   HlcTimestamp fence(List<TableSpec> tables);
 
-  /** Has a node of each other domain do some work, and add its rows to the uploads so far. */
+  /**
+   * Has a node of each other residency domain do some work on the rows that this node may not read,
+   * such as validating a new index. Each adds its rows to the uploads so far.
+   */
   void delegate(DomainWork work);
 
   /**
-   * Commits the uploads with a change, which may be empty. When it returns true, {@link
-   * Store#tables} shows the change.
+   * Commits the uploads with a change of definitions, which may be empty. When it returns true,
+   * {@link Store#tables} shows the change.
    *
-   * @param change its tables may exchange their names. Created ones keep their first ids
-   * @return false if the tables have changed since the basis; the caller may try a newer one
+   * @param change its tables may exchange their names. Created ones keep their first ids, the ids
+   * that stay when a load or rewrite replaces a table
+   * @return false if the tables have changed since the state on which the change is based; the
+   * caller may try again with a newer one
    */
   boolean commit(TableChange change);
 

@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The table and advisory locks of one owner. Not thread-safe. */
+/**
+ * The table and advisory locks of one <b>owner</b>: a connection, or a transaction of gRPC. Other
+ * nodes keep these locks only as leases, so an owner can lose them if its node is cut off. Not
+ * thread-safe.
+ */
 public interface StoreLocks {
   /** For work that ignores these locks. It gets each one at once. */
   StoreLocks IGNORED = (lock, patience, checkCancelled) -> true;
@@ -22,10 +26,13 @@ public interface StoreLocks {
 
   default void release(List<NamedLock> locks) {}
 
-  /** Fails if another owner may have got one of the locks. */
+  /** Fails if one of the locks may be lost, so that another owner may have got it. */
   default void checkHeld() {}
 
-  /** Reports, on any thread, that the session must end because it can't keep its locks. */
+  /**
+   * Sets the listener that is told, on any thread, that the session must end because it can't keep
+   * its locks.
+   */
   default void onLoss(Consumer<SqlException> listener) {}
 
   /** Releases all locks. */

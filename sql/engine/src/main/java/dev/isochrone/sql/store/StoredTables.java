@@ -7,12 +7,14 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * All tables at one moment, without dropped ones and the hidden tables of loads.
+ * All tables at one moment, as the SQL engine gets them from its store, without dropped ones and
+ * the hidden tables of loads.
  *
  * @param version grows with each change. It is -1 for tables that include a session's temporary
  * tables or uncommitted DDL
- * @param all should be the values of a {@link SharedMap}, or else each change costs a pass over
- * them
+ * @param all should be the values of a {@link SharedMap}, whose versions share their unchanged
+ * parts. With any other list, each change costs a pass over all tables
+ * @param border tells which rows belong to this node's residency domain
  */
 public record StoredTables(long version, List<TableSpec> all, Border border) {
   public StoredTables(long version, List<TableSpec> all) {

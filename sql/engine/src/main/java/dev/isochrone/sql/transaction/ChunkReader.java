@@ -40,8 +40,8 @@ public final class ChunkReader {
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
   /**
-   * Limits the bytes of large values that this process reads at once. No statement's memory counts
-   * a row before it is whole.
+   * Limits the bytes of large values that this process reads at once. The memory limit of a
+   * statement can't do that, because it counts a row only once the row is whole.
    */
   private static final Semaphore UNDER_WAY =
       new Semaphore(
@@ -50,12 +50,17 @@ public final class ChunkReader {
 
   private final SqlTransaction transaction;
   private final TableSpec table;
+  /**
+   * How the rows were read: for example plainly, with a lock ({@code LOCK}), or only to check that
+   * they exist ({@code PRESENCE}).
+   */
   private final Guard guard;
   private final Function<List<Key>, List<Optional<Document>>> source;
 
   /**
    * Creates a reader for rows that were read with this guard. Chunks are never locked themselves,
-   * because the lock of a row covers its chunks.
+   * because the lock of a row covers its chunks. So the chunks of locked rows are read with {@code
+   * CLOSED}, which reads the present, and neither locks nor validates.
    */
   public ChunkReader(SqlTransaction transaction, TableSpec table, Guard guard) {
     this(
@@ -106,6 +111,7 @@ public final class ChunkReader {
     } else if (guard == Guard.PRESENCE) {
       return Optional.of(Chunks.withNulls(stored));
     }
+    // A later write of this row must look for its old chunks. Writes of other rows need not.
     transaction.largeRows().add(key);
     SortedMap<String, Value> values = new TreeMap<>();
     references.forEach(

@@ -17,7 +17,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Turns two states of a row with the policy {@code merge} into the patch between them. */
+/**
+ * Turns two states of a multi-master row with the policy {@code merge} into the {@code Patch}
+ * between them. SQL computes whole new rows, but such a table merges concurrent writes field by
+ * field. So an update that takes a counter from 5 to 7 is sent as "add 2". This has nothing to do
+ * with the patches of staged commits.
+ */
 final class Patches {
   private final SortedMap<String, Value> assigned = new TreeMap<>();
   private final SortedMap<String, Value> removed = new TreeMap<>();
@@ -27,6 +32,8 @@ final class Patches {
 
   /** Sets the fields that differ, and adds the differences of counters and sets. */
   static Patch between(Table table, Document before, Document after) {
+    // The fields to compare, each with the value that it has in a row that lacks it. A column
+    // without a field shows the whole document, and so stands for all fields.
     Map<String, Value> missing = new HashMap<>();
     for (SqlColumn column : table.columns()) {
       if (column.field().isEmpty()) {

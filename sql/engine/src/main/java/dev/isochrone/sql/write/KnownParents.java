@@ -49,6 +49,10 @@ public final class KnownParents implements AutoCloseable {
    */
   private int[] positions = new int[16];
 
+  /**
+   * Whether {@code scanIfCheaper} may still scan: there are enough children, and it has not been
+   * called yet.
+   */
   private boolean mayScan;
 
   public KnownParents(Context context, Reference reference, long childrenExpected) {
@@ -95,7 +99,12 @@ public final class KnownParents implements AutoCloseable {
     mayScan = false;
   }
 
-  /** Like {@link ReferenceReader#orphans}. It remembers the parents that it finds. */
+  /**
+   * Returns the children that have no parent in any home, like {@link ReferenceReader#orphans}. It
+   * looks up only the parents that it does not know yet, and remembers those that it finds.
+   *
+   * @param listener is told of each <b>stray</b>, a child whose parent is in another home
+   */
   public List<@Nullable Object[]> orphans(
       List<@Nullable Object[]> children,
       TableReader reader,
@@ -109,6 +118,7 @@ public final class KnownParents implements AutoCloseable {
     if (unknown.isEmpty()) {
       return unknown;
     }
+    // The children that prove nothing about a parent in their own home: strays and orphans.
     Set<@Nullable Object[]> missed = Sets.newIdentityHashSet();
     var orphans =
         references.orphans(

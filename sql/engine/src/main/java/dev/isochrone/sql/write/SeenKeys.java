@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A set of keys that spills. It lasts until its account is cleared. */
+/**
+ * A set of keys, by which a statement recognises the rows that it has handled already. The first
+ * keys stay on the heap. Once the memory account is full, further keys go to {@code rest}, which
+ * spills to temporary files. The set lasts until its account is cleared, which frees those files.
+ */
 public final class SeenKeys {
   private final Memory.Account memory;
   private final Set<Key> first = new HashSet<>();

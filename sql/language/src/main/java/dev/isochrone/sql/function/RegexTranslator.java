@@ -69,8 +69,13 @@ final class RegexTranslator {
   private static final int TRANSLATION_LENGTH_MAX = 1 << 20;
 
   private final String source;
+  /** Whether classes, cases and word boundaries follow Unicode. Otherwise they know only ASCII. */
   private final boolean isUnicode;
-  /** Whether the translation is for a {@link FramedText}, as word boundaries in Unicode need. */
+  /**
+   * Whether the translation is for a {@link FramedText}. RE2's word boundaries know only ASCII
+   * letters, so a pattern with boundaries in Unicode runs on a view of the text that wraps each
+   * character in ASCII markers. Each atom of the pattern must then be wrapped likewise.
+   */
   private boolean isFramed;
   private final StringBuilder out = new StringBuilder();
   private int position;

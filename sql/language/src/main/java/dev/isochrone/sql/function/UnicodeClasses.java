@@ -5,7 +5,11 @@ import com.ibm.icu.text.UnicodeSet;
 import java.util.Locale;
 import java.util.Map;
 
-/** Sets of characters for RE2's brackets, as the GNU C library defines them. */
+/**
+ * Expands character classes of regular expressions, such as {@code [:alpha:]}, to Unicode, as the
+ * GNU C library defines them. The sets are written in ICU's syntax. The results are ranges of code
+ * points, which go between the brackets of a pattern for the regex library RE2.
+ */
 final class UnicodeClasses {
   private static final String ALNUM = "[[:Alphabetic:][:Nd:]]";
   private static final String SPACE = "[[:White_Space:]-[\\x{85}\\x{a0}\\x{2007}\\x{202f}]]";

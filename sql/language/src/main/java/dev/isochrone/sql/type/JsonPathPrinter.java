@@ -4,7 +4,13 @@ import dev.isochrone.sql.type.JsonPath.Kind;
 import dev.isochrone.sql.type.JsonPath.Node;
 import java.util.List;
 
-/** Prints a {@code jsonpath} as PostgreSQL does, but never drops parentheses that it needs. */
+/**
+ * Prints a {@code jsonpath} as PostgreSQL does, but never drops parentheses that it needs.
+ *
+ * <p>The class compares the {@code Kind}s of nodes to place parentheses. Their order begins with
+ * the operators, from the weakest, {@code OR}, to the strongest, {@code LIKE_REGEX}. As in
+ * PostgreSQL, an expression whose root is such an operator is printed in parentheses.
+ */
 final class JsonPathPrinter {
   private final StringBuilder out = new StringBuilder();
 

@@ -7,7 +7,11 @@ import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.zone.security.grpc.Delegations;
 import java.util.function.Supplier;
 
-/** What the console needs of its node to act for a caller. */
+/**
+ * What the web console needs of the node on which it runs, to act for a caller.
+ *
+ * @param delegations calls other nodes in the caller's name
+ */
 public record FrontEnd(
     NodeEntry self,
     Region region,

@@ -25,7 +25,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** A partition replica on the disk of a node that is not running. */
+/**
+ * A partition replica on the disk of a node that is not running.
+ *
+ * <p>Several partitions can share one Raft log, whose <b>shared</b> entries have a section for each
+ * partition. A log can later be <b>divided</b>, which gives some of its partitions a log of their
+ * own. So the node keeps <b>notes</b> on its disk that say which log each replica follows.
+ */
 public final class OfflineReplica {
   private final OriginPartition self;
   private final OfflineLog log;

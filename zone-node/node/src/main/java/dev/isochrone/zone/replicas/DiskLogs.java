@@ -26,10 +26,14 @@ public final class DiskLogs {
   private DiskLogs() {}
 
   /**
-   * The last position on this disk, by partition; a partition without entries is omitted. That is
-   * the end of the partition's log, or its checkpoint if that is later, as after a state was
-   * fetched from another member. Empty if there are logs, but no directory that says which
-   * partitions they have.
+   * The last position on this disk, by partition; a partition without entries is omitted. The
+   * controllers compare these positions with those that the node had reached, to recognise older
+   * disks.
+   *
+   * <p>A position is the end of the partition's log, or its checkpoint if that is later, as after a
+   * state was fetched from another member. For a replica that the node has deleted on purpose, to
+   * fetch it again, it is at least the position that the node noted then. Empty if there are logs,
+   * but no directory that says which partitions they have.
    *
    * @param directory the node's copy of the cluster directory, if any
    */
@@ -46,6 +50,8 @@ public final class DiskLogs {
       Map<GroupId, OfflineLog> logs = new HashMap<>();
       OfflineLog.list(data.raft()).forEach(log -> logs.put(log.group(), log));
       for (PartitionEntry partition : entry.get().layout().partitions()) {
+        // The directory may already name a new log for the partition, to which this node has not
+        // switched yet. So the node's own note comes first.
         PartitionEntry local =
             partition.withLog(data.logNotes().log(partition.id()).orElse(partition.log()));
         OfflineLog log = logs.get(groupOf(directory.get().cluster().id(), entry.get(), local));

@@ -44,10 +44,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The slow work comes first, while the giver still serves the rows. In a split, each replica
  * sums up the digest of the child's slots ({@link SlotSum}). In a merge, the parent copies the
- * child's rows ({@link RowSync}). Then the layout changes, which is the <b>hand-over</b>, and the
- * giver logs GIVE. A split continues with FORK, ADOPT, BEGIN and RELEASE, and a merge with a last
- * SYNC, ABSORB and TAKE: see {@link SplitStep}. A split without FORK, as at earlier format levels,
- * copies its rows like a merge.
+ * child's rows ({@link RowSync}) in SYNC commands. Then the layout changes, which is the
+ * <b>hand-over</b>, and the giver logs GIVE, after which it serves the slots no more.
+ *
+ * <p>A split continues with FORK, in which the child gets the rows from the parent's files. With
+ * ADOPT the child takes the rest of the parent's state, with BEGIN it serves the slots, and with
+ * RELEASE the parent removes what it has given away. A merge continues with a last SYNC, with
+ * ABSORB for the rest of the child's state, and with TAKE, from which on the parent serves the
+ * slots. These commands are in {@link SplitStep}. A split without FORK, as at earlier format
+ * levels, copies its rows like a merge.
  *
  * <p>{@code next} derives each step from the directory and the logs, so the next leader can
  * continue. Used by one thread.
@@ -83,11 +88,16 @@ public final class SplitRunner {
   /** How far the parent has removed the child's rows while this node led it. */
   private Bytes released = Bytes.EMPTY;
 
+  /**
+   * The messages that were written to the server's log for this transfer, so that each appears
+   * once.
+   */
   private final Set<String> logged = new HashSet<>();
 
   /** Present while this node leads a taker that syncs. */
   private Optional<RowSync> sync = Optional.empty();
 
+  /** Numbers the SYNC steps. With the Raft term, that gives each step a unique token. */
   private long syncSteps;
 
   /** Present while this node's replica of a parent prepares its fork. */

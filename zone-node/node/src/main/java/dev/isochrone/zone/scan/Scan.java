@@ -45,9 +45,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open scan that returns its rows page by page. It reads one {@link ScanSegment} after the
- * other, each from one snapshot of its partition, and holds one snapshot at a time. Not
- * thread-safe; callers must serialize access. Reads may block on the disk.
+ * An open scan that returns its rows page by page. A <b>segment</b> is the part of the scan that
+ * lies in one partition. The scan reads one {@link ScanSegment} after the other, each from one
+ * snapshot of its partition, and holds one snapshot at a time.
+ *
+ * <p>If the reader has a session, each page's header also lists the versions that the session has
+ * now <b>seen</b>, including deletions, which pages do not contain.
+ *
+ * <p>Not thread-safe; callers must serialize access. Reads may block on the disk.
  */
 public final class Scan implements AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -101,12 +106,16 @@ public final class Scan implements AutoCloseable {
   /**
    * What to read.
    *
-   * @param isHomed whether each row has a single version
+   * @param isHomed whether each row has a single version; false for a multi-master table
+   * @param order present for a scan in the order of keys. Another node may merge the rows of all
+   * partitions for such a scan. It then asks for one <b>part</b> at a time: one page of one
+   * partition
    * @param moment the time as of which to read; empty for the present
    * @param rowsMax maximum number of rows; {@link Long#MAX_VALUE} for all
    * @param pageLimits limits the size of pages
-   * @param isSkipped whether a row is an unwanted chunk, or in the store only because of a
-   *     relocation
+   * @param sealer decrypts the documents of subjects
+   * @param isSkipped whether a row is an unwanted chunk of a large value, or in the store only
+   * because of a relocation
    */
   record Params(
       int tableId,
@@ -162,8 +171,9 @@ public final class Scan implements AutoCloseable {
   public Outcome<ScanPage<EncodedRow>> next() {
     try {
       Optional<Refusal> refusal = checkFreshness().or(this::openNextSegment);
-      // If rows were skipped without being returned, an empty page reports the new position first,
-      // so that the client does not start there again.
+      // A refusal ends the scan only if the client knows the present position. Otherwise, as after
+      // segments without rows, an empty page reports the new position first, so that the client
+      // does not start at the old one again.
       isFinished = refusal.isPresent() && isPositionReported;
       return isFinished ? Outcome.refused(refusal.orElseThrow()) : Outcome.done(readPage());
     } catch (FormatException e) {

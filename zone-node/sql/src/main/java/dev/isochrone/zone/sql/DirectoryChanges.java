@@ -15,7 +15,8 @@ import java.util.Set;
  * SqlException}.
  *
  * <p>DDL without rows is a single {@code change}. Anything else is a staged commit, whose steps are
- * in {@code Commit}.
+ * in {@code Commit}. Such a commit fills hidden tables, each of which is a new table, a patch, or a
+ * <b>replacement</b> that takes the place of an existing table with all its rows.
  */
 public interface DirectoryChanges {
 
@@ -24,9 +25,10 @@ public interface DirectoryChanges {
    * them.
    *
    * @param table for a replacement or a patch, it has the id of the table that is replaced or
-   * patched. For a new table, it has a reserved first id. A patch gets the key and the placement of
-   * its table
-   * @param lockHolder as in {@link LoadState.Open}
+   * patched. For a new table, it has a first id from {@code reserveTableId}. A patch gets the key
+   * and the placement of its table
+   * @param lockHolder for a patch whose table stays open to other writers, the encoded id of the
+   * transaction whose row locks the hidden table stores; otherwise empty
    */
   record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
     public Hidden(TableSpec table, LoadState.Role role) {
@@ -35,8 +37,9 @@ public interface DirectoryChanges {
   }
 
   /**
-   * The directory's side of a staged commit. It is renewed until it ends, or until its connection
-   * has been idle for five minutes. Not thread-safe.
+   * The directory's side of a staged commit. The directory rolls back an undecided commit whose
+   * gateway is silent, so the commit is renewed until it ends, or until its connection has been
+   * idle for five minutes. Not thread-safe.
    *
    * <p>A call returns once this node knows its result. If another commit is in the way, it fails at
    * once with {@code LOCKED}, and may be repeated. Only a decided commit never waits for others.
@@ -52,6 +55,7 @@ public interface DirectoryChanges {
      */
     HlcTimestamp close(List<TableSpec> tables);
 
+    /** Takes back a {@code close} of these tables. */
     void reopen(List<TableSpec> tables);
 
     /**
@@ -61,10 +65,12 @@ public interface DirectoryChanges {
     List<TableSpec> create(List<Hidden> tables);
 
     /**
-     * Gives a replacement the moved homes of the table that it replaces, before it is filled.
+     * Gives a replacement the moved homes of the table that it replaces, before it is filled. The
+     * directory knows a moved key or value only by a <b>token</b>, a hash that includes the table's
+     * id. So the replacement needs other tokens.
      *
-     * @param tokens maps the token by which the directory knows each moved key or value in the old
-     * table to its token in the replacement
+     * @param tokens maps the token of each moved key or value in the old table to its token in the
+     * replacement
      */
     void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens);
 
@@ -72,7 +78,8 @@ public interface DirectoryChanges {
     void checkOpen();
 
     /**
-     * Takes all remaining steps.
+     * Takes all remaining steps: the directory decides, the patches are applied, and the change is
+     * published.
      *
      * @param applyPatches writes every row of every patch; runs again after a failover or an error
      * @return false if tables have changed since the state on which the change is based; the caller
@@ -84,7 +91,11 @@ public interface DirectoryChanges {
     void rollBack();
   }
 
-  /** An id that no table has or will get, as the first id of a new one. */
+  /**
+   * Returns a number that no table has or will get as its id, for use as the first id of a new
+   * table. A table has two ids: its present one, which a load or rewrite replaces, and its <b>first
+   * id</b>, which stays.
+   */
   int reserveTableId(Waiter waiter);
 
   /** Changes the users, and waits until the nodes know of it. */
@@ -116,7 +127,8 @@ public interface DirectoryChanges {
   boolean isAvailable(Waiter waiter);
 
   /**
-   * Refuses if a change of these tables would wait for another region. It disturbs no transaction.
+   * Tests before a change of these tables that the other regions answer, and refuses if the change
+   * would wait for one of them. The test disturbs no transaction.
    */
   void probe(List<Integer> tableIds, Waiter waiter);
 }

@@ -41,7 +41,8 @@ final class MovedKeys {
 
   /**
    * Finds the moved keys, and gives their new tokens to the commit. Returns whether the replacement
-   * then has all moves. It gets none if its placement differs.
+   * then has all moves. It gets none if its placement differs. A moved key that has no row, neither
+   * in {@code newRows} nor in the old table, loses its move.
    */
   boolean carry(Iterable<EncodedWrite> newRows, DirectoryChanges.Commit commit) {
     if (!hidden.placement().equals(old.placement())) {
@@ -54,10 +55,16 @@ final class MovedKeys {
     return !lacksMoves();
   }
 
+  /** Whether the replacement, with the tokens found so far, has fewer moves than the old table. */
   boolean lacksMoves() {
     return movesOf(hidden).size() + tokens.size() < movesOf(old).size();
   }
 
+  /**
+   * Looks for moves among the keys of a table's rows, until all moves are found. A move can be that
+   * of a partition key, which carries over only if both tables have the same key columns, or that
+   * of a value of the one column that decides the home.
+   */
   private void search(TableSpec table, Iterator<Key> keys) {
     boolean keepsKeys = hidden.partitionKey().equals(old.partitionKey());
     List<KeyColumn> deciding = table.placement().rule().columns();

@@ -17,8 +17,9 @@ import java.util.Collections;
 import java.util.Optional;
 
 /**
- * Tells the engine whether a row belongs to this region's residency domain, by one version of the
- * directory. Pure.
+ * Tells the SQL engine whether a row belongs to this region's residency domain, by one version of
+ * the directory. A table with residency by home keeps each row in the domain of the row's home, and
+ * SQL sees only the rows inside the border of its own domain. Pure.
  */
 record NodeBorder(Directory directory, Region here) implements Border {
   @Override
@@ -35,6 +36,7 @@ record NodeBorder(Directory directory, Region here) implements Border {
             .isPresent();
     TableSpec table =
         keepsMoves ? planned : planned.as(Integer.MAX_VALUE, planned.name(), LoadState.NONE);
+    // The key may be only a prefix. The least of the homes that its rows can have then decides.
     Outcome<Region> home =
         key.parts().size() < table.key().size()
             ? ScannedHomes.ofRange(directory, table, ScanRange.of(key)).map(Collections::min)

@@ -45,7 +45,7 @@ record PatchTable(TableSpec hidden, TableSpec target) {
   private static final Bytes LOCK = documentOf(new Value.Bool(true));
   private static final int PACK_BYTES = 16 << 10;
 
-  /** Empty unless a patch is being applied to the table. */
+  /** The patch of a table; empty unless a patch is being applied to it. */
   static Optional<PatchTable> of(TableSpec target, Directory directory) {
     return target
         .load()
@@ -56,7 +56,8 @@ record PatchTable(TableSpec hidden, TableSpec target) {
   }
 
   /**
-   * Turns writes into rows of the hidden table. It keeps all of them in memory.
+   * Turns writes into rows of the hidden table. It keeps all of them in memory. Small writes of one
+   * home are gathered into packs, so that the hidden table has fewer rows.
    *
    * @param homeOf the home by which a write is packed; empty for a write that needs a row of its
    * own

@@ -28,14 +28,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the part of a partition's digest and row counts that lies in some slots. A split needs
- * that sum when it gives the slots away, and without this class would have to read their rows while
- * its log waits.
+ * Computes the part of a partition's digest and row counts that lies in some slots. The
+ * <b>digest</b> is a sum of the hashes of all rows and conflict records, so parts of it can be
+ * added and subtracted. A split needs that part when it gives the slots away, and without this
+ * class would have to read their rows while its log waits.
  *
- * <p>The sum is prepared in the background, by a <b>walk</b> over the engine in steps. The rows
- * change meanwhile. So each flush corrects the sum for the changed keys that the walk has passed
- * already: it subtracts the old entry, and adds the new one. The walk finds the other changes by
- * itself. Nothing is stored, so a restart begins again. Thread-safe; blocks on the disk.
+ * <p>The sum is prepared in the background, by a <b>walk</b> in steps over the engine, the store's
+ * content on disk. The rows change meanwhile. So each flush corrects the sum for the changed keys
+ * that the walk has passed already: it subtracts the old entry, and adds the new one. The walk
+ * finds the other changes by itself. Nothing is stored, so a restart begins again. Thread-safe;
+ * blocks on the disk.
  */
 public final class SlotSum {
   /**
@@ -52,6 +54,7 @@ public final class SlotSum {
   /** The fixed cost of an entry, counted as bytes of a step. */
   private static final int ENTRY_BYTES = 100;
 
+  /** The column families whose keys begin with a table id of four bytes, and then a slot. */
   private static final List<ColumnFamily> FAMILIES = ColumnFamily.BY_TABLE;
 
   /** A part of a partition's digest and row counts. */
@@ -66,6 +69,7 @@ public final class SlotSum {
   private int family;
   private Bytes next = Bytes.EMPTY;
 
+  /** Whether a flush is running: true from {@code onWriting} to {@code onWritten}. */
   private boolean isWriting;
 
   private final AtomicLong awaitedSteps = new AtomicLong();
@@ -133,7 +137,11 @@ public final class SlotSum {
     digestsByTable.merge(table, sign > 0 ? digest : Digest.ZERO.minus(digest), Digest::plus);
   }
 
-  /** Completes the sum, and ends it. No flush may be running. */
+  /**
+   * Completes the sum, returns it, and forgets it. No flush may be running. The result leaves out
+   * the dropped tables that were cleared as a whole, because these have left the partition's digest
+   * already.
+   */
   synchronized Total take(SlotSet wanted, PartitionMetadata flushed) {
     if (isWriting) {
       throw new IllegalStateException("the store is being written");

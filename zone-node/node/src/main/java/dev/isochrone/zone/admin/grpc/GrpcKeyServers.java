@@ -27,7 +27,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Calls the nodes and controllers of this node's region about their keys. */
+/**
+ * Makes the gRPC calls for a change of the encryption keys of this node's region. {@code survey}
+ * asks all its nodes which keys they use. If a {@code trial} is given, each node first tries to
+ * unwrap those keys, and reports a failure as its problem. {@code store} lets the controllers store
+ * the next version of the keys.
+ */
 record GrpcKeyServers(
     ClusterId cluster, Supplier<RegionEntry> region, Channels channels, ControllerLink controllers)
     implements KeyChanges.Servers {

@@ -61,6 +61,11 @@ final class Acquisition {
   /** Empty if the rows must be routed again. */
   private List<Routes.Batch> batches = List.of();
 
+  /**
+   * The request's limit for the wait, which starts again with each batch. It has no meaning if the
+   * request's timeout is zero, which stands for no limit. The request's deadline applies in any
+   * case.
+   */
   private TimeLimit timeout;
   private volatile boolean isCancelled;
 
@@ -78,6 +83,10 @@ final class Acquisition {
     this.timeout = statements.calls().in(request.timeout());
   }
 
+  /**
+   * Locks all rows. After a refusal, it forgets the grants of this request, and tells the leaders
+   * to go back to the modes that the transaction held before ({@code weaken}).
+   */
   Step<List<Reply.Locked>> run() {
     int mark = locks.mark();
     return (keys.isEmpty() ? Step.done(replies) : next(FIRST_PATIENCE))
@@ -120,6 +129,11 @@ final class Acquisition {
                 : onLocked((Reply.Locked) reply));
   }
 
+  /**
+   * Asks for the next batch once. A table that a load or staged commit has closed counts as a wait
+   * without known holders. After other refusals, the next attempt routes all rows again, and starts
+   * with the first batch.
+   */
   private Step<Reply> ask(Duration patience, TimeLimit deadline) throws RefusedException {
     if (batches.isEmpty()) {
       statements.admit(List.copyOf(keys.values()));

@@ -101,10 +101,19 @@ record Commit(
       Refusals.conflict(
           "a partition aborted the transaction, because it did not reach the coordinator or met a failover");
 
-  /** The commit time, and the time of the command that wrote the rows of each participant. */
+  /**
+   * A commit whose rows are written.
+   *
+   * @param time the commit time
+   * @param stamps by participant, the time of the command that wrote its rows
+   */
   private record Applied(
       CommitPlan plan, HlcTimestamp time, Map<OriginPartition, HlcTimestamp> stamps) {}
 
+  /**
+   * Commits, and then waits for the write concern. If a written table has {@code survive =
+   * 'region'}, it also waits until no failover would lose the commit.
+   */
   Step<Transaction.Committed> run(
       Reads reads, WriteBuffer writes, TransactionMemory memory, WriteConcern concern) {
     return calls
@@ -278,6 +287,13 @@ record Commit(
             isOutdated(refusal) ? Step.done(new Reply.Aborted()) : Step.refused(refusal));
   }
 
+  /**
+   * Prepares at the primary, then everywhere else, and then commits. A large prepare is sent as
+   * several calls, its <b>parts</b>. The primary's first part goes ahead of all others.
+   *
+   * @param read the latest time of the transaction's reads
+   * @param awaited the result of {@code awaitStandbys}
+   */
   private Step<Applied> inTwoPhases(CommitPlan plan, HlcTimestamp read, HlcTimestamp awaited) {
     List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary(), awaited);
     return trips
@@ -426,6 +442,10 @@ record Commit(
     return Step.done(new Applied(plan, time, stamps));
   }
 
+  /**
+   * Wraps a command into a call. The call names the owner of the locks only if that differs from
+   * this attempt's id.
+   */
   private Call conclude(TransactionCommand command) {
     return new Call.Conclude(
         command, Optional.of(locks.owner()).filter(owner -> !owner.equals(id)));
@@ -465,6 +485,10 @@ record Commit(
         .map(any -> new Transaction.Committed(applied.time(), versions));
   }
 
+  /**
+   * Whether a row has changed since the transaction read it. The versions that were read are the
+   * conditions of the commit.
+   */
   private static boolean isOutdated(Refusal refusal) {
     return refusal.code() == RefusalCode.CONDITION_FAILED;
   }

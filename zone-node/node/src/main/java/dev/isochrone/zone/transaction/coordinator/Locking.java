@@ -90,9 +90,10 @@ public final class Locking {
   }
 
   /**
-   * Makes the commit depend on locks that can expire. The commit then takes two phases, and runs
-   * the check between them. At that point its rows are prepared, so the next holder of those locks
-   * would wait for them.
+   * Makes the commit depend on table or advisory locks, which are leases and can expire. {@code
+   * check} returns a refusal if they have. The commit then takes two phases, and runs the check
+   * between them. At that point its rows are prepared, so the next holder of those locks would wait
+   * for them.
    */
   public void requireLease(Supplier<Optional<Refusal>> check) {
     locks.requireLease(check);

@@ -39,6 +39,8 @@ final class SharedCalls<Q, A> {
   }
 
   private void send(Q question, List<CompletableFuture<A>> callers) {
+    // The call serves other callers too. So it must not use this thread for its blocking steps,
+    // even if the thread is lent to its own caller's request.
     WaitingThread.withhold(() -> await(question, call.apply(question), callers));
   }
 

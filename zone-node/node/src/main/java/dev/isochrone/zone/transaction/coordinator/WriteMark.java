@@ -3,10 +3,18 @@ package dev.isochrone.zone.transaction.coordinator;
 import java.util.List;
 
 /**
- * A moment between the writes of a transaction. Until the mark is closed, the transaction keeps its
- * rows as they were then, unless it rolls back to an earlier savepoint. Not thread-safe.
+ * A moment between the writes of a transaction, which a savepoint, cursor or statement holds. The
+ * transaction numbers its uncommitted writes. A read as of the mark skips the later writes, and a
+ * rollback to the mark removes them.
+ *
+ * <p>So until the mark is closed, the transaction keeps the values that later writes replace,
+ * unless it rolls back to an earlier savepoint. Not thread-safe.
  */
 public final class WriteMark implements AutoCloseable {
+  /**
+   * The numbers of all open marks of the transaction, which its write buffer owns. Several marks
+   * can have the same number.
+   */
   private final List<Long> open;
   private final long number;
   private boolean isClosed;

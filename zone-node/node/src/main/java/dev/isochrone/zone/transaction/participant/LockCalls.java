@@ -39,11 +39,17 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves the calls for row locks on the leaders of this node. Thread-safe; blocks only a {@code
- * WaitingThread}.
+ * WaitingThread}, a thread that would otherwise just wait for the request.
  *
  * <p>A request passes these steps: it looks for the stored locks of a large transaction, waits
  * until a new leader has collected the earlier locks ({@link LockRecovery}), takes its locks in the
  * {@link LockQueue}, waits for prepares of the rows, and then reads their newest versions.
+ *
+ * <p>A request's <b>patience</b> is how long the leader waits for a locked row before it answers
+ * {@code Waiting}. With zero patience it leaves the locked rows out, and lists them as skipped. The
+ * modes are PostgreSQL's, plus three: NONE takes no lock, and only waits for the row's writer.
+ * WRITE is for an insert, or an update that keeps all unique columns. KEY_WRITE is for a deletion,
+ * or any other update.
  *
  * <p>The class also makes the checks of commits that concern locks. Here a <b>fence</b> belongs to
  * table locks: if such a lock was granted without the consent of a silent node, the lock has
@@ -112,6 +118,7 @@ record LockCalls(
    */
   private Step<Reply> acquire(
       PartitionReplica leader, Call.Acquire call, List<StoredKey> stored, TimeLimit deadline) {
+    // If there is no memory for further locks, wait for the owner that uses the most.
     Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());
     if (largest.isPresent()) {
       return waitingFor(largest.get());
@@ -127,6 +134,8 @@ record LockCalls(
       return read(leader, call, skipped);
     }
     Optional<LockQueue.Turn> turn = locks.acquire(call.id(), call.keys(), call.mode());
+    // The caller does not want to wait for a row that may be absent. So leave the queue, and take
+    // only the free rows.
     if (turn.isPresent() && call.skipsAbsent() && !isKnownPresent(leader, turn.get().key())) {
       locks.leave(call.id(), call.keys());
       return read(leader, call, locks.acquireFree(call.id(), call.keys(), call.mode()));
@@ -239,8 +248,10 @@ record LockCalls(
   }
 
   /**
-   * When these rows last came to this replica. The leader knows no events of theirs from before, so
-   * it must assume one at this time. Freezes of DDL move no rows, and don't count.
+   * When these rows last came to this replica. A replica remembers in memory the <b>events</b> that
+   * versions don't show, such as a commit's check of a row, or a change of its key. It knows no
+   * events from before the arrival, so it must assume one at this time. Freezes of DDL move no
+   * rows, and don't count.
    */
   private HlcTimestamp lastArrival(PartitionReplica leader, Collection<StoredKey> keys) {
     Routes routes = homes.routes();
@@ -275,7 +286,10 @@ record LockCalls(
   }
 
   /**
-   * Tells the holder of a table lock when the table was last written; see {@code Call.LastWrite}.
+   * Tells the holder of a table lock when the table was last written, after waiting for the
+   * prepares that write it. The answer is a {@code Reply.Rows} without rows, whose {@code since} is
+   * that time. If the lock has skipped a node, the leader first learns to refuse that node's
+   * writes, and counts the arrival of its slots as a write.
    */
   Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
     StoredKeyRange table = StoredKeyRange.ofTable(call.tableId());

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rows of one table that a fragment, a part of a query's plan, has yet to read.
+ * Rows of one table that a fragment, a part of a query's plan, has yet to read. A partition runs
+ * the fragment over its pieces, and returns the output in <b>pages</b>. If the fragment has a join,
+ * one stored row can yield many <b>joined rows</b>, so a page can end in the middle of a stored
+ * row.
  *
  * @param partition the partition that has the rows; meaningless until the piece is routed
  * @param slots contain the keys
- * @param skip how many of the joined rows of the first row were already in earlier pages
+ * @param skip how many of the joined rows of the first stored row were already in earlier pages
  */
 public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long skip) {
   /** The rows of a range, before they are routed. */

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * of a row newest first. Blocks on the disk; not thread-safe.
  */
 public final class LostVersions {
-  /** Each page of keys reads all of the table's history since the cut. */
+  /**
+   * The number of keys that are fetched at once. It is large, because each page of keys reads all
+   * of the table's history since the cut.
+   */
   private static final int KEYS_MAX = 65_536;
 
   private static final int VERSIONS_MAX = 64;
@@ -37,9 +40,19 @@ public final class LostVersions {
   private final Deque<StoredKey> keys = new ArrayDeque<>();
   private Optional<StoredKey> lastKey = Optional.empty();
   private boolean hasAllKeys;
+  /**
+   * The remaining versions of the row that is being listed; null before the first row and at the
+   * end.
+   */
   private @Nullable Versions row;
 
-  /** Begins the list. The cut must have a time. */
+  /**
+   * Begins the list. The cut must have a time.
+   *
+   * @param failed the region that was failed over. Its versions after the cut's time are the lost
+   * ones
+   * @param isInherited selects the rows to list: those that the failover has given to an heir
+   */
   public LostVersions(
       RowHistory history, int tableId, Origin failed, Cut cut, Predicate<StoredKey> isInherited) {
     this.history = history;

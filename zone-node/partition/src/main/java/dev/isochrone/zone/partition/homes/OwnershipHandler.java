@@ -16,6 +16,11 @@ import java.util.Optional;
 /**
  * Applies the commands of {@link OwnershipCommand}, and owns their part of the partition's state:
  * the departures of regions, and the last freeze. Only the apply thread may use it.
+ *
+ * <p>A <b>departure</b> is the removal of a region from the cluster. Once the region is lost or
+ * removed it is <b>sealed</b>: the partition takes nothing more from it. The other regions may then
+ * have different parts of its last changes. So the partition <b>relays</b> them: it goes through
+ * its rows in steps, and puts the sealed region's versions into its own outbox.
  */
 public final class OwnershipHandler {
 
@@ -45,6 +50,10 @@ public final class OwnershipHandler {
     return freeze;
   }
 
+  /**
+   * Records a departure, or its next stage. A planned departure of this partition's own region is
+   * refused while the partition has open transactions, or may have older disks.
+   */
   ApplyResult depart(OwnershipCommand.Depart command) {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();
@@ -69,6 +78,11 @@ public final class OwnershipHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Takes one step of the relay. Each new seal begins the relay again, so {@code seals}, the number
+   * of sealed regions, identifies a relay. A step of another relay, or one that does not begin
+   * where this relay stands, has no effect.
+   */
   ApplyResult relay(OwnershipCommand.Relay command) {
     if (command.seals() == departures.seals()
         && departures.relayed().equals(Optional.of(command.step().after()))) {
@@ -79,11 +93,19 @@ public final class OwnershipHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Prepares the partition for the loss of a region. From now on it keeps the replaced versions of
+   * other regions, until these regions have decided whether they are lost writes.
+   */
   ApplyResult keepUndecided(OwnershipCommand.KeepUndecided keep) {
     departures = departures.keepingUndecided();
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Puts rows into the outbox once more, for the regions that become their holders by a departure
+   * or a relocation.
+   */
   ApplyResult handOver(OwnershipCommand.HandOver command) {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();
@@ -92,6 +114,10 @@ public final class OwnershipHandler {
     return ApplyResult.Acknowledged.NOTED;
   }
 
+  /**
+   * Records a freeze, unless the partition has one of that home version or a later one. {@code
+   * failedOverAt} is the home version of this region's own failover, or 0 if it has none.
+   */
   ApplyResult freeze(OwnershipCommand.FreezeHomes command) {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();

@@ -20,16 +20,19 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Commits transactions in several partitions of one log with a single entry, on the leader of that
- * log. Thread-safe.
+ * log. Such an entry is a <b>joint write</b>, and saves the two phases of a commit. Each partition
+ * has a <b>share</b> of its rows. Apply checks no conditions of these rows, so the leader checks
+ * them before. Thread-safe.
  *
  * <ol>
- *   <li>Each partition checks its share against its applied state.
- *   <li>The {@link JointWrite} waits in a queue for the whole log, so that several share an entry.
- *   <li>When the log appends that entry, {@link JointChecks} knows whether the checks still hold.
- *       If one does not, or the leader has changed, the entry is void: it gets the lowest
- *       timestamp, so that every partition refuses it. Row locks make that rare.
- *   <li>The partitions apply the entry one after another. Meanwhile, strong reads of those that are
- *       behind wait.
+ * <li>Each partition checks its share against its applied state.
+ * <li>The {@link JointWrite} waits in a queue for the whole log, so that several share an entry.
+ * <li>Other commands can enter the log meanwhile. When the log appends that entry, {@link
+ * JointChecks} knows whether the checks still hold. If one does not, or the leader has changed, the
+ * entry is void: it gets the lowest timestamp, so that every partition refuses it. Row locks make
+ * that rare.
+ * <li>The partitions apply the entry one after another. Meanwhile, strong reads of those that are
+ * behind wait.
  * </ol>
  */
 public final class JointWrites {
@@ -48,7 +51,14 @@ public final class JointWrites {
       this.first = first;
     }
 
-    /** Checks the share of a partition. Waits for the disk, and for an entry that is applied. */
+    /**
+     * Checks the share of a partition, and returns a refusal if the write can't be logged. Waits
+     * for the disk, and for an entry that is being applied.
+     *
+     * <p>A partition in another log than the first one can't take part. Nor can a partition that
+     * has yet to log the command with which its first entry after a start must begin ({@code
+     * unloggedStart}).
+     */
     public Optional<Refusal> check(PartitionReplica leader, List<Mutation> share) {
       PartitionStateMachine state = leader.stateMachine();
       checks.put(state.jointChecks(), state.jointChecks().begin(write.session(), share));
@@ -84,6 +94,7 @@ public final class JointWrites {
     }
   }
 
+  /** Has no effect on the rows, so the coordinator can try two phases instead. */
   private static final Refusal VOID =
       Refusal.of(
           RefusalCode.WROTE_TOO_LATE, "the commit can't take one entry; nothing was written");

@@ -29,10 +29,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows and conflict records of a partition, with their digest. Every change of a row passes
- * {@link #replace}, {@link #append} or {@link #remove}, which tell the observers. A {@linkplain
- * ActiveRule#isDetached detached} table looks empty, and ignores changes. Only the apply thread may
- * use it.
+ * The rows and conflict records of a partition, with their <b>digest</b>: a sum of their hashes,
+ * which is equal on all replicas at the same log position. Every change of a row passes {@link
+ * #replace}, {@link #append} or {@link #remove}, which tell the observers. Only the apply thread
+ * may use it.
+ *
+ * <p>A dropped table goes in two steps. Once it is {@linkplain ActiveRule#isDetached detached}, it
+ * looks empty and ignores changes, but its rows are still stored. Later it is <b>cleared</b>, which
+ * removes them as a whole.
  */
 public final class PartitionRows {
 
@@ -83,7 +87,10 @@ public final class PartitionRows {
     return (key, position) -> isDetached(key) ? Optional.empty() : kept.newest(key, position);
   }
 
-  /** See {@link PartitionStore#areNew}. The keys must be of one table. */
+  /**
+   * Whether the keys ascend, and the store has none of them, not even as a tombstone. The test may
+   * give up, so false does not prove that a key exists. The keys must be of one table.
+   */
   boolean areNew(List<StoredKey> keys) {
     return !isDetached(keys.get(0)) && store.areNew(keys);
   }

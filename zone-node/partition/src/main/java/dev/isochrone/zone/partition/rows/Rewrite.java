@@ -17,9 +17,14 @@ import java.util.Optional;
 /**
  * A write by which an heir repairs an inherited row after a failover. It undoes the versions after
  * the cut ({@code undo}), completes a committed transaction ({@code redo}), or replaces a late
- * write that another region has applied ({@code over}).
+ * write that another region has applied ({@code over}). It is unrelated to the rewrite of a table
+ * by {@code ALTER TABLE}.
  *
  * <p>Its mutation has the condition that the row has not changed since the leader read it.
+ *
+ * @param cause what the new version records about why it was written. For {@code redo} that is the
+ * transaction. For {@code undo} and {@code over} it names the <b>source</b>, the earlier version
+ * whose content is repeated
  */
 public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**
@@ -33,14 +38,19 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   }
 
   /**
-   * Writes a row again as it is, so that it replaces a late version in other regions.
+   * Writes the heir's row again as it is, so that it replaces a late version in other regions.
    *
-   * @param own empty if there is no row
+   * @param late the late write, which another region has applied
+   * @param own the heir's version of the row; empty if there is no row
    */
   public static Rewrite over(KeyedRow late, Optional<StoredRow> own, Mutation.RoutedBy routedBy) {
     return of(late.key(), late.row(), own, Condition.on(own.map(StoredRow::version)), routedBy);
   }
 
+  /**
+   * Builds the write that gives a row the content of {@code kept}, in place of {@code lost}. It is
+   * a deletion if {@code kept} is empty or is a deletion itself.
+   */
   private static Rewrite of(
       StoredKey key,
       StoredRow lost,
@@ -86,6 +96,11 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
             id.committedAt(committedAt)));
   }
 
+  /**
+   * The time at which a row's content was first written. For a version from {@code undo} or {@code
+   * over}, that is the time of its source, because the later time of the repair would make an old
+   * content look new. MIN if such a version has no source.
+   */
   private static HlcTimestamp timeOfContent(StoredKey key, StoredRow stored) {
     RowVersion row = RepeatedVersions.decode(key, stored);
     return RepeatedVersions.isRewrite(row)

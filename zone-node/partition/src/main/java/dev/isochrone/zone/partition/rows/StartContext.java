@@ -15,7 +15,10 @@ import java.util.Optional;
 
 /**
  * Builds and reads the causal context of a version that a home writes while its start is
- * <b>unverified</b>: it has not yet heard from all peers that its disks are its newest. Pure.
+ * <b>unverified</b>: it has not yet heard from all peers that its disks are its newest. A <b>causal
+ * context</b> is the part of a version that says what its writer had seen of the row. A <b>gap</b>
+ * is the span of time that the log has skipped at such a start, in which older disks would have
+ * lost writes. Pure.
  *
  * <p>The context has the time of the row as the disks had it at the start. Suppose that the disks
  * have the version of 10:00, but lack that of 11:00, and the home writes the row at 12:00. A region

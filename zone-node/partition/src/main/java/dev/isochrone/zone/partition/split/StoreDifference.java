@@ -22,7 +22,14 @@ import java.util.stream.Stream;
 
 /**
  * Finds the changes that make a taker's rows and conflict records of some slots equal to a giver's.
- * Blocks on the disk, and throws {@link StoreException} if a store is damaged.
+ * In a split or merge, the <b>giver</b> is the partition that still serves the slots, and the
+ * <b>taker</b> will serve them next. The taker copies the rows in <b>steps</b>, each a command of
+ * its log. {@code compare} finds the steps of a pass over both stores, and {@code read} those for
+ * the keys that the giver has flushed meanwhile.
+ *
+ * <p>A <b>position</b> says where a pass continues: one byte for the keyspace, and then the least
+ * key that is not compared yet. Blocks on the disk, and throws {@link StoreException} if a store is
+ * damaged.
  */
 record StoreDifference(KvSnapshot giver, List<SlotRange> slots) {
   /** Writes of the taker wait while it applies a step. */

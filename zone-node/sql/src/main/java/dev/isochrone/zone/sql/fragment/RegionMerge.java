@@ -31,11 +31,19 @@ import java.util.concurrent.Executor;
  * caller with the reply. The ranges of a page that fails stay in the rest.
  */
 final class RegionMerge {
+  /** No further round begins after this time. */
   static final Duration TIME_MAX = Duration.ofSeconds(3);
 
-  /** A smaller fragment travels with each call. */
+  /**
+   * A fragment up to this size travels with each call. A larger one is left out, and is sent only
+   * if the leader answers that it does not have it ({@code Reply.Unknown}).
+   */
   static final int RESENT_BYTES_MAX = 16 << 10;
 
+  /**
+   * The calls for pages end this long before the caller's deadline, so that the reply still arrives
+   * in time.
+   */
   private static final Duration TIME_TO_ANSWER = Duration.ofMillis(500);
   private static final int PAGES_MAX = 16;
 
@@ -57,6 +65,10 @@ final class RegionMerge {
 
   private List<Piece> rest;
   private List<Bytes> outputs = new ArrayList<>();
+  /**
+   * The time as of which the pages read. If this is the first read of a snapshot, the first page
+   * chooses it.
+   */
   private Call.Moment moment;
 
   RegionMerge(
@@ -141,7 +153,8 @@ final class RegionMerge {
 
   /**
    * Accepts a page. While threads are idle, it halves the ranges that are left, so that the next
-   * round has more pages.
+   * round has more pages. It does so only if the fragment has no limit on its rows, which {@code
+   * Long.MAX_VALUE} stands for.
    */
   private void add(Reply.Computed page, int roundSize) {
     boolean hasIdleThreads =
@@ -178,8 +191,9 @@ final class RegionMerge {
   }
 
   /**
-   * Combines the pages. A transaction that has read too many rows does not validate them, so their
-   * digests need not travel.
+   * Combines the pages. Each has digests of the rows that it has read ({@code covered}), by which
+   * the commit checks that they are unchanged. A transaction that has read too many rows does not
+   * validate them, so their digests need not travel.
    */
   private Reply reply() {
     long rowsRead = rowsRead();

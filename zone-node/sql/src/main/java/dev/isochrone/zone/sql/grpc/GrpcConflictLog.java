@@ -39,8 +39,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Calls {@code isochrone.v1.Conflicts} in the name of a session's user, so that service checks
- * grants and residency, and writes the audit log. Blocks.
+ * Lets SQL list and settle conflict records. It calls the gRPC service {@code
+ * isochrone.v1.Conflicts} in the name of the session's user, so that this service checks grants and
+ * residency, and writes the audit log. Blocks.
  */
 record GrpcConflictLog(NodeParts node, Caller caller, Waiter waiter) implements ConflictLog {
   @Override

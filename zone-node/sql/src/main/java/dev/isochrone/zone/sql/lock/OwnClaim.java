@@ -24,9 +24,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * One owner's claim on one lock, as the owner's gateway keeps it. It has the present version of the
- * {@link Claim}, and tracks which <b>keepers</b>, the nodes that store claims and vote, still have
- * it.
+ * One owner's claim on one table or advisory lock, as the owner's gateway keeps it. It has the
+ * present version of the {@link Claim}, and tracks which <b>keepers</b>, the nodes that store
+ * claims and vote, still have it.
+ *
+ * <p><b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other,
+ * so a claim with only weak modes stays at its gateway. All other modes are <b>strong</b>. The
+ * owner asks for one with a <b>bid</b>, which the keepers accept if they know of no conflict.
  *
  * <p>Each answer of a keeper starts a <b>lease</b>: a time in which that keeper certainly does not
  * let the claim expire. A strong mode is valid while the leases of a quorum run, and is <b>lost</b>
@@ -182,7 +186,7 @@ public final class OwnClaim {
     return cluster.advisoryHomes().isQuorum(home -> cluster.isMajority(nodes, home));
   }
 
-  /** Adds nodes outside the table's homes that may hold weak locks on it. */
+  /** Adds <b>guests</b>: nodes outside the table's homes that may hold weak locks on it. */
   public void addGuests(Set<NodeId> nodes) {
     guests.addAll(nodes);
   }

@@ -27,6 +27,13 @@ import org.slf4j.LoggerFactory;
  * Creates and verifies checkpoints of a replica as its log grows and as its engine replaces files,
  * and maintains its shutdown marker.
  *
+ * <p>The <b>engine</b> is the part of the store that is on disk. It consists of runs, and of a
+ * Xodus database for all that is not in runs. An older store has its rows in Xodus too, until its
+ * <b>conversion</b> has moved them into runs. After a power loss the engine's files can't be
+ * trusted, so the next start rebuilds them from the last <b>checkpoint</b>, a verified copy, and
+ * from the log. The <b>shutdown marker</b> is the file that tells a start whether it may trust
+ * them.
+ *
  * <p>Between two flushes, the flusher copies the engine's files: hard links, and one file of at
  * most 8 MiB. A background thread then verifies all that is not in runs against the metadata. Only
  * then does the new checkpoint replace the previous one. If the copy is damaged, the engine is too:
@@ -77,6 +84,10 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private volatile LogPosition lastCheckpoint;
   private volatile boolean closing;
+  /**
+   * Whether the engine's files must not be trusted any more. They then get no checkpoint, and no
+   * marker of a clean shutdown.
+   */
   private volatile boolean invalidated;
   private volatile long entriesMax = EVERY_ENTRIES;
   private volatile boolean isDiskFull;
@@ -108,6 +119,7 @@ public final class CheckpointManager implements RecoveryPoints {
 
   @GuardedBy("verifierLock") private @Nullable Thread verifier;
 
+  /** Whether a thread waits for the running verification, which then should not rest any more. */
   @GuardedBy("verifierLock") private boolean isVerifierAwaited;
 
   private CheckpointManager(

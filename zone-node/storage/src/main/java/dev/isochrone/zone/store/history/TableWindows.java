@@ -14,12 +14,16 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Answers history's questions about tables from the newest directory: how long their windows are,
- * which regions store them, and which of their versions a failover has taken back. Thread-safe.
+ * Gives a replica's history, which keeps the former versions of rows, what it needs to know from
+ * the newest directory: how long the windows of tables are, which regions store them, and which of
+ * their versions a failover has taken back. Thread-safe.
  */
 public record TableWindows(Supplier<Directory> directory, IntSupplier formatLevel)
     implements HistoryConfig.Windows {
-  /** ZERO if the table keeps no history, was dropped, or is not known here yet. */
+  /**
+   * The window of a table. ZERO if the table keeps no history, was dropped, or is not known here
+   * yet.
+   */
   @Override
   public Duration apply(int tableId) {
     return directory
@@ -29,6 +33,10 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
         .orElse(Duration.ZERO);
   }
 
+  /**
+   * Whether the region {@code holder} is known to store all rows of a table before the removal of a
+   * departing region ends. Otherwise that removal may bring it rows without their history.
+   */
   @Override
   public boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
     Directory now = directory.get();
@@ -41,6 +49,11 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
         .isPresent();
   }
 
+  /**
+   * Finds the cut of the failover that takes a version back, because the failed region wrote the
+   * version after the cut's time. A cut is <b>open</b> until the heirs have undone those writes,
+   * and a match is provisional until then.
+   */
   @Override
   public Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
     Directory now = directory.get();
@@ -57,11 +70,16 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
     return Optional.empty();
   }
 
+  /**
+   * Whether the format level lets history hide the versions that {@code findCut} finds. All nodes
+   * that may copy the history then do so too.
+   */
   @Override
   public boolean hidesLateVersions() {
     return FormatFeature.EXACT_LOSSES.isOn(formatLevel.getAsInt());
   }
 
+  /** Whether the format level lets the parent and the child of a split share files of history. */
   @Override
   public boolean canShare() {
     return FormatFeature.SHARED_HISTORY.isOn(formatLevel.getAsInt());

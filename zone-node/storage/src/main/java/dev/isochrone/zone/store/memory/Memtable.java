@@ -28,9 +28,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of consecutive log entries that are not in the engine yet. The apply thread writes
- * until it freezes the memtable; any thread reads. Frozen memtables are flushed in order, so the
- * version that a memtable notes as the previous one is in the engine when that memtable is flushed.
+ * The changes of consecutive log entries that are not yet in the <b>engine</b>, the part of the
+ * store that is on disk. It has rows, outbox changes, which are numbered by their <b>sequence</b>,
+ * and other <b>records</b>, such as conflict records.
+ *
+ * <p>The apply thread writes until it <b>freezes</b> the memtable, that is, ends its writes so that
+ * it can be flushed. Any thread reads. Frozen memtables are flushed in order, so the version that a
+ * memtable notes as the previous one is in the engine when that memtable is flushed.
  */
 public final class Memtable {
   /**
@@ -43,8 +47,9 @@ public final class Memtable {
   private static final int RECORD_OVERHEAD_BYTES = 296;
 
   /**
-   * The outbox changes of a log entry are packed into one array from this number on. Those of
-   * smaller entries are mostly trimmed before the garbage collector meets them.
+   * The outbox changes of a log entry are packed into one array from this number on, which spares
+   * the garbage collector many objects. Those of smaller entries are mostly trimmed before the
+   * garbage collector meets them.
    */
   private static final int PACKED_CHANGES_MIN = 64;
 
@@ -98,7 +103,10 @@ public final class Memtable {
     rows.put(key, row, replaced, entry);
   }
 
-  /** See {@link RowTable#append}. */
+  /**
+   * Adds at least one new row. The keys must ascend, and have no state in any memtable or the
+   * engine.
+   */
   public void append(List<KeyedRow> fresh, SnapshotTracker.Entry entry) {
     rows.append(fresh, entry);
   }
@@ -142,8 +150,8 @@ public final class Memtable {
   }
 
   /**
-   * Removes the entries whose changes end by this sequence, so that they are never written to the
-   * engine.
+   * Removes the outbox changes of each log entry whose last sequence is at most {@code upTo}, so
+   * that they are never written to the engine. An entry that also has later changes stays whole.
    */
   void trim(long upTo) {
     appended.removeIf(record -> record.change().sequence() <= upTo);
@@ -199,6 +207,10 @@ public final class Memtable {
     return outboxBase;
   }
 
+  /**
+   * The last outbox sequence of a log entry that is applied completely. Readers may see changes up
+   * to it.
+   */
   long outboxCompleteUpTo() {
     return outboxCompleteUpTo;
   }

@@ -17,14 +17,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable list of the active and frozen memtables, captured in one volatile read. A reader
- * that does not find a row here takes an engine snapshot <em>afterwards</em>. A memtable leaves the
- * view only when the engine has its content, so any later snapshot includes it.
+ * An immutable list of a store's memtables, captured in one volatile read. The <b>active</b> one
+ * takes the writes, and the <b>frozen</b> ones wait for their flush into the <b>engine</b>, the
+ * part of the store that is on disk. A reader that does not find a row here takes an engine
+ * snapshot <em>afterwards</em>. A memtable leaves the view only when the engine has its content, so
+ * any later snapshot includes it.
+ *
+ * <p>An <b>install</b> replaces the store's whole content by that of another replica.
  *
  * @param frozen oldest first; the flusher's queue
- * @param activeNumber numbers the memtables in the order of their creation
+ * @param activeNumber the number of the active memtable. Memtables are numbered in the order of
+ * their creation
  * @param installCount how often the whole content was replaced. A read is valid only if this is the
- *     same before and after it
+ * same before and after it
  * @param isInstalling the content is being replaced, so the engine can't be read
  */
 public record MemtableView(
@@ -64,6 +69,7 @@ public record MemtableView(
     return new MemtableView(new Memtable(0), List.of(), activeNumber + 1, installCount + 1, true);
   }
 
+  /** Ends an install: the engine can be read again, and has this metadata. */
   MemtableView resumed(PartitionMetadata metadata) {
     return new MemtableView(
         new Memtable(metadata.outbox().last()), List.of(), activeNumber + 1, installCount, false);
@@ -74,7 +80,10 @@ public record MemtableView(
     return number >= activeNumber - frozen.size();
   }
 
-  /** The row's newest state in memory, which may be removed; null if there is none. */
+  /**
+   * The row's newest state in memory; null if there is none. That state may be the marker of a
+   * removed row, which hides the version in the engine.
+   */
   public @Nullable StoredRow newest(StoredKey key) {
     StoredRow row = active.newest(key);
     for (int i = frozen.size() - 1; row == null && i >= 0; i--) {

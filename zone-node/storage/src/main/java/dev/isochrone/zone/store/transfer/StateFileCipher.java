@@ -14,7 +14,12 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 
-/** Encrypts the files of fetched states with the primary key. */
+/**
+ * Encrypts the files in which a node keeps fetched <b>states</b>, the snapshots of other replicas'
+ * stores that it will install. It uses the keyring's <b>primary</b> key, the encryption key for new
+ * data. A file names its key, so it stays readable when another key becomes the primary. Without
+ * any key, files are plain.
+ */
 record StateFileCipher(Keyring keys) {
   /** The first byte of an encrypted file. A plain file begins with its format number, 1. */
   private static final int ENCRYPTED = 0x80;
@@ -25,6 +30,7 @@ record StateFileCipher(Keyring keys) {
   void write(Path file, InputStream content) throws IOException {
     Optional<DataKey> key = keys.primary();
     if (key.isEmpty()) {
+      // The node tracks the oldest key that its disk may have, and plaintext counts as one.
       keys.noteUse(Keyring.PLAIN);
       Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
       return;

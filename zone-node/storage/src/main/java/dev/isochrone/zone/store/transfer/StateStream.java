@@ -4,7 +4,11 @@ import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Joins the pieces of a state into a stream, as it is read. */
+/**
+ * Presents a <b>state</b>, the encoded snapshot of a store that another replica installs, as one
+ * stream. {@code StatePieces} produces the state piece by piece, and this class asks for the next
+ * piece only when the last one is read.
+ */
 final class StateStream extends InputStream {
   private final StatePieces pieces;
   private byte[] chunk = {};

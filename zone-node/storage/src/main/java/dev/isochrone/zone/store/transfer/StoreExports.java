@@ -8,7 +8,12 @@ import dev.isochrone.zone.store.memory.ReadSource;
 import java.io.IOException;
 import java.util.Set;
 
-/** Gives the flushed content of one store to other replicas. Thread-safe. */
+/**
+ * Gives the flushed content of one store to other replicas, which install it in place of their own.
+ * The whole content at one log position is a <b>state</b>, and a state that is open for another
+ * replica is an <b>export</b>. That replica needs the log entries after the state too, so exports
+ * hold back the purge of the log. Thread-safe.
+ */
 public final class StoreExports {
   private final ReadSource source;
   private volatile ActiveExports active;
@@ -18,7 +23,11 @@ public final class StoreExports {
     this.active = new ActiveExports(ticker);
   }
 
-  /** Before the first export: sets the record of exports that partitions of one log share. */
+  /**
+   * Replaces this store's own record of its exports by one that all partitions of its Raft log
+   * share, because an export of any of them holds back the purge of that log. Call it before the
+   * first export.
+   */
   public void share(ActiveExports shared) {
     active = shared;
   }
@@ -28,6 +37,7 @@ public final class StoreExports {
    * Close it soon.
    */
   public StateSource open() {
+    // This call is only a check: it throws while this store is installing a state itself.
     source.readableView();
     return active.open(this, StateExport.of(source.engine()));
   }
