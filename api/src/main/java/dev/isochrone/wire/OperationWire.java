@@ -178,7 +178,11 @@ public final class OperationWire {
     };
   }
 
-  /** Whether the operation neither has nor asks for a document with typed fields. */
+  /**
+   * Whether the operation neither has nor asks for a document with typed fields. A document travels
+   * either <b>packed</b>, as encoded bytes, or as protobuf messages with a typed value for each
+   * field.
+   */
   public static boolean isPacked(Operation operation) {
     return switch (operation.getOperationCase()) {
       case GET -> operation.getGet().getPacked();

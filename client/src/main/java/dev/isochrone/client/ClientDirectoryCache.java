@@ -50,6 +50,7 @@ final class ClientDirectoryCache implements AutoCloseable {
 
   private final Channels channels;
   private final List<Address> endpoints;
+  /** The fetch that is under way; null if there is none. */
   private final AtomicReference<@Nullable CompletableFuture<RoutingTable>> fetching =
       new AtomicReference<>();
   private final Region localRegion;
@@ -57,8 +58,10 @@ final class ClientDirectoryCache implements AutoCloseable {
   private volatile RoutingTable routingTable;
   private volatile List<NodeId> suspected = List.of();
 
+  /** {@code nodeToAsk} gives no node before this time. */
   @GuardedBy("this") private @Nullable TimeLimit nextCheck;
 
+  /** Counts the nodes that {@code nodeToAsk} has given, so that they take turns. */
   @GuardedBy("this") private int checks;
 
   @GuardedBy("this") private Set<Region> avoided = Set.of();
@@ -244,7 +247,11 @@ final class ClientDirectoryCache implements AutoCloseable {
     }
   }
 
-  /** See {@link Backups#avoid}. */
+  /**
+   * Makes the client ask these regions last, as if they were failed over, until the next call. A
+   * backup needs that, because a region that is cut off from the others still answers, but its
+   * copies stand still.
+   */
   synchronized void avoid(Set<Region> regions) {
     if (!regions.equals(avoided)) {
       avoided = Set.copyOf(regions);

@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Reads and settles the conflicts of a table. Thread-safe. */
+/**
+ * Reads and settles the conflict records of a table. To settle a record is to drop its lost
+ * version, or to write that version again. Thread-safe.
+ */
 record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, TableName table) {
   private static final long RETRY_MILLIS = 100;
 
@@ -44,6 +47,13 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
     }
   }
 
+  /**
+   * Reads a page of the records. With residency by home, only the nodes of a domain have that
+   * domain's records. So the pages go through one domain after another, and the token names the
+   * present one.
+   *
+   * @param from the token of the previous page; empty for the first
+   */
   ConflictPage list(Bytes from, int max) throws RefusedException {
     TableSpec spec = client.findLiveOrKept(table);
     SortedSet<DomainName> domains = spec.placement().homeDomains();
@@ -103,7 +113,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
   /**
    * Settles all open conflicts, the oldest write first. Records of lost transactions can be
    * dropped, but are only counted instead of replayed, because single rows would tear their
-   * transactions.
+   * transactions. A replay is skipped if the row has changed since the loss.
    */
   SettledConflicts settleAll(Settlement settlement) throws RefusedException, InterruptedException {
     List<Lost> open = new ArrayList<>();

@@ -26,8 +26,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Manages the keys that encrypt the disks of each region, for operators. Changes return once all
- * nodes of the region have them. After a failure, repeat the call. Thread-safe.
+ * Manages the keys that encrypt the disks of each region, for operators. A region's keys are
+ * numbered from 1. One of them, the <b>primary key</b>, encrypts all new data; it has nothing to do
+ * with the primary key of a table. The keys are themselves encrypted with a <b>wrapping key</b>,
+ * which is kept outside the cluster.
+ *
+ * <p>Changes return once all nodes of the region have them. After a failure, repeat the call.
+ * Thread-safe.
  *
  * <p>{@code without} names nodes that need not answer; they get the keys when they return.
  */

@@ -59,7 +59,10 @@ final class GatewayConnection {
 
   private final Dispatcher dispatcher;
   private final Transaction.Options options;
-  /** Whether the transaction locks every row that it gets or writes, as repetitions do. */
+  /**
+   * Whether the transaction locks every row that it gets or writes. Every attempt after the first
+   * does that.
+   */
   private final boolean locksAll;
   private final Set<TableName> tables = new HashSet<>();
 
@@ -69,6 +72,7 @@ final class GatewayConnection {
   /** Whether a domain is new since the gateway was checked. */
   private boolean hasNewDomain;
 
+  /** The nodes that are tried first as the gateway: those that serve the first row or range. */
   private List<Endpoint> preferred = List.of();
 
   /** The partition of the first row. */

@@ -6,8 +6,12 @@ import dev.isochrone.model.row.ChangeBatch;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Receives the changes of one stream for all partitions of this region. Thread-safe; never blocks,
- * and no future completes exceptionally.
+ * Receives the changes of one stream for all partitions of this region. A stream comes from one
+ * partition of another region, the <b>origin partition</b>, and carries its outbox, whose changes
+ * are numbered by <b>sequence</b>. Each change goes into the log of the local partition that has
+ * its row.
+ *
+ * <p>Thread-safe; never blocks, and no future completes exceptionally.
  */
 public interface Inbox {
   /**
@@ -90,8 +94,9 @@ public interface Inbox {
 
   /**
    * Proposes the batch to the logs. Batches are applied in the order of these calls. The future
-   * completes after apply; its cursor is below the batch's end only if there was a gap. After a
-   * refusal all later batches are refused too, and the caller must end the stream.
+   * completes after apply; its cursor is below the batch's end only if there was a gap, that is, if
+   * changes before the batch are missing. After a refusal all later batches are refused too, and
+   * the caller must end the stream.
    */
   CompletableFuture<Outcome<Applied>> propose(ChangeBatch batch);
 

@@ -22,7 +22,7 @@ public enum FormatFeature {
   DATES_AND_FREE_COLUMN_NAMES(2),
   /** The global directory holds users, roles and grants. */
   ACCESS_CONTROL(2),
-  /** The global directory holds subjects, whose rows are sealed. */
+  /** The global directory holds subjects, whose rows are encrypted with keys of their own. */
   SUBJECTS(2),
   /** Log entries and stored values are encrypted. */
   ENCRYPTION(2),

@@ -14,14 +14,16 @@ public final class TableHomes {
   private TableHomes() {}
 
   /**
-   * Returns one {@link Home} for each region that is the home of some rows. It stands for all rows
-   * of the table in that region: its former homes are those of any of these rows, each with the
-   * last home version at which it lost one. Its epoch means nothing.
+   * Returns one {@link Home} for each region that is the home of some rows, by the table's home
+   * rule or after moves. It stands for all rows of the table in that region: its former homes are
+   * those of any of these rows, each with the last home version at which it lost one. Its epoch
+   * means nothing.
    */
   public static List<Home> of(Directory directory, TableSpec table) {
     HomeOverrides overrides = directory.overrides();
     SortedMap<Region, SortedMap<Region, Integer>> former = new TreeMap<>();
     for (Region region : directory.homes(table)) {
+      // A region that the rule names is a home, unless its rows were moved away as a whole.
       if (overrides.findRuleHome(table, region).isEmpty()) {
         former.put(region, new TreeMap<>());
       }

@@ -41,7 +41,9 @@ final class NettyPort {
   /**
    * Starts to listen.
    *
+   * @param missing answers the calls of methods that none of the services has
    * @param interceptors the last one sees a call first
+   * @param isCertificateOptional whether a caller may connect over TLS without a certificate
    */
   NettyPort(
       ListenConfig config,

@@ -4,9 +4,10 @@ import dev.isochrone.model.Region;
 import java.util.List;
 
 /**
- * The removals of regions that have begun. They end together.
+ * The regions whose removal from the cluster has begun, but not ended. These removals end together.
  *
- * @param waitsFor for people; empty without regions
+ * @param waitsFor what the removals still wait for, as a text for people; empty if there are no
+ * regions
  */
 public record PendingRemovals(List<Region> regions, String waitsFor) {
   public PendingRemovals {

@@ -10,16 +10,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a relocation changes, as the controllers know it. */
+/**
+ * An operator's order for a relocation, in the form that the controllers use. It changes which
+ * regions store the rows of a table, some of these rows, or the rows of a residency domain.
+ */
 public sealed interface RelocationOrder {
   /** Whether rows may get a home in another residency domain. */
   boolean mayLeaveDomain();
 
   /**
-   * Changes a table's rule or copies. Without a change, regions only remove the rows that they do
-   * not hold.
+   * Changes a table's home rule, which gives each row its home, or its number of copies. If the
+   * order changes nothing, regions only remove the rows of which they are not holders.
    *
-   * @param homes further values of a rule by value, and values that get another home
+   * @param homes for a rule that maps the values of a column to regions, such as {@code DE} to
+   * eu-west: new values, and values that get another home
    * @param pinned the next home of a table with one home
    */
   record OfTable(
@@ -40,9 +44,11 @@ public sealed interface RelocationOrder {
   }
 
   /**
-   * Moves rows to a home whose copies are in other regions.
+   * Moves some rows of a table, a <b>scope</b>, to a home whose copies are in other regions. A
+   * scope is, for example, one partition key, or all rows with one value of the home column.
    *
-   * @param tableId the id for which the tokens of the path were computed
+   * @param tableId the id of the table for which the hashes in the path were computed
+   * @param path the scope, and the wider scopes that contain it. It names keys and values by hashes
    */
   record OfScope(TableName table, int tableId, ScopePath path, Region to, boolean mayLeaveDomain)
       implements RelocationOrder {

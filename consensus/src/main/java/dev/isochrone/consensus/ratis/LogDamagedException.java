@@ -2,7 +2,10 @@ package dev.isochrone.consensus.ratis;
 
 import java.io.IOException;
 
-/** A member's log is torn or damaged. It can join after {@link RatisNode#repair}. */
+/**
+ * The Raft log of a group's member is torn (a power loss has interrupted its last write) or
+ * otherwise damaged. The member can join its group after {@link RatisNode#repair}.
+ */
 public final class LogDamagedException extends IOException {
   private static final long serialVersionUID = 1;
 

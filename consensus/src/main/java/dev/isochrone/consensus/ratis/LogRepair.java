@@ -18,15 +18,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds where a log is torn or damaged, and cuts it there, before Ratis opens it. A log is
- * <i>torn</i> if its end looks like a write that a power loss has interrupted, and <i>damaged</i>
- * if it has any other defect. A <i>cut</i> sets the bad entry and all later ones aside, in files
- * that Ratis ignores. The member keeps its votes, and gets the entries or a state from a leader.
+ * Finds where the Raft log of a group's member is torn or damaged, and cuts it there, before Ratis
+ * opens it. A log is <i>torn</i> if its end looks like a write that a power loss has interrupted,
+ * and <i>damaged</i> if it has any other defect. A <i>cut</i> sets the bad entry and all later ones
+ * aside, in files that Ratis ignores. The member keeps its votes, and gets the entries or a state
+ * from a leader.
  *
- * <p>A cut that is interrupted is completed at the next start, because it writes its {@link
- * CutNote} first, and removes segments from the end.
+ * <p>The <i>state</i> is the member's state machine. It has stored the effects of all entries up to
+ * {@code durableUpTo}, and needs only the later ones. It also has a second copy, the checkpoint,
+ * which can be older.
  *
- * @param log the directory of the segments, none of which is on the {@link LogShelf}
+ * <p>A cut first writes a {@link CutNote}, a file which says that the member may lack entries that
+ * it has acknowledged. The note counts until the log has an entry of a later term, which
+ * "overcomes" it. A cut that is interrupted is completed at the next start, because the note comes
+ * first, and segments are removed from the end.
+ *
+ * @param log the directory of the segments, none of which is hidden from Ratis on the {@link
+ * LogShelf}
  */
 record LogRepair(Path log) {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);

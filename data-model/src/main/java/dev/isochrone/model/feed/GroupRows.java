@@ -49,8 +49,8 @@ public final class GroupRows {
   private GroupRows() {}
 
   /**
-   * The identity of the feed's table, from the group's definition row; unknown if a client of 0.3.0
-   * wrote that row.
+   * The identity of the feed's table, from the group's definition row. It stays the same through
+   * renames, truncations and loads. Unknown if a client of 0.3.0 wrote that row.
    */
   public static TableIdentity tableOf(Document definition) {
     return definition.fields().containsKey(FIRST_ID)
@@ -156,6 +156,7 @@ public final class GroupRows {
     var pinned =
         new TableSpec.Placement(
             TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(home), Partitioning.HASH);
+    // The id 1 is a placeholder; the directory gives a new table its id.
     return new TableSpec(
         1,
         new TableName(NAMESPACE, name),

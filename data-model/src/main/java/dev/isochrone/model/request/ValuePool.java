@@ -24,9 +24,11 @@ public final class ValuePool {
   public record Draw(long epoch, int count, long pool, List<Long> offer) {}
 
   /**
-   * The answer to a draw. It has fewer values if the pool has run out.
+   * The answer to a draw. It has fewer values than requested if the pool has run out.
    *
-   * @param previous the last value that any caller got before
+   * @param pool this pool's id, which the caller needs for an offer
+   * @param previous the last value that any caller got before this draw. A caller that caches
+   * values sees from it whether another caller has drawn since
    */
   public record Drawn(long pool, long previous, List<Long> values) {}
 

@@ -14,8 +14,8 @@ import dev.isochrone.model.key.StoredKey;
  * The key of a row version in the row store: the stored key, followed by the inverted version, so
  * that the newest version comes first.
  *
- * <p>The epoch precedes the stamp, because a new home's first write must win over a later stamp of
- * the old home.
+ * <p>A version is a home epoch and a stamp. The epoch precedes the stamp, because a new home's
+ * first write must win over a later stamp of the old home.
  */
 public record RowKey(StoredKey key, Version version) {
   public static final int VERSION_BYTES = 16;

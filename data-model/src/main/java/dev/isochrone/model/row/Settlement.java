@@ -1,8 +1,8 @@
 package dev.isochrone.model.row;
 
 /**
- * What an operator does with a lost version. The numbers are part of logs and of {@code
- * isochrone.v1.Settlement}.
+ * What an operator does with the version in a conflict record, which has lost against a concurrent
+ * write or in a failover. The numbers are part of logs and of {@code isochrone.v1.Settlement}.
  */
 public enum Settlement {
   /** Gives the version up. */

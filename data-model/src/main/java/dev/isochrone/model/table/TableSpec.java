@@ -308,7 +308,8 @@ public record TableSpec(
   /**
    * The current versions of a table's settings, each starting at 1.
    *
-   * @param rule the home version of the last stage of a relocation; 1 without one
+   * @param rule the version of the home rule. A relocation proceeds in stages, and each stage sets
+   * this to its home version; 1 if the table was never relocated
    * @param schema incremented when the columns change
    * @param policy incremented when the conflict policy changes
    */
@@ -505,7 +506,10 @@ public record TableSpec(
         id, other, key, partitionKeyColumns, columns, placement, versions, attributes, load, drop);
   }
 
-  /** The id that the table had before its first load or restore. Subjects name the table by it. */
+  /**
+   * The id that the table had before its first load or restore. Each of these replaces the table by
+   * one with a new {@code id}, while this id stays. Subjects name the table by it.
+   */
   public int firstId() {
     return load.firstId() == 0 ? id : load.firstId();
   }
@@ -570,7 +574,10 @@ public record TableSpec(
     return load.open().map(LoadState.Open::role);
   }
 
-  /** While the table may have a part of a patch: a time before all of that patch. */
+  /**
+   * Present from the decision of a staged commit that patches this table until its publication. The
+   * table may then have only a part of the patch, and the time is before all of the patch's writes.
+   */
   public Optional<HlcTimestamp> patchedSince() {
     return load.open()
         .filter(open -> open.role() == LoadState.Role.PATCH && !isHidden())
@@ -579,8 +586,8 @@ public record TableSpec(
 
   /**
    * Whether the load or staged commit with this id may write rows to the table now. It may fill its
-   * hidden table until the decision or the seal, and patch a closed table between the decision and
-   * the seal.
+   * hidden table until the decision (from which on a staged commit can't fail) or the seal, and
+   * patch a closed table between the decision and the seal.
    */
   public boolean takesBulkRows(String commit) {
     return load.open().filter(open -> open.id().equals(commit)).isPresent()
@@ -624,7 +631,10 @@ public record TableSpec(
     return load.open().isPresent() ? closed() : Optional.empty();
   }
 
-  /** Refuses the undrop of a table that may have rows which were erased after its drop. */
+  /**
+   * Refuses the undrop of a table that may still have rows which were erased, after its drop, in
+   * the table that has replaced it.
+   */
   public Optional<Refusal> checkUndroppable() {
     return attributes.ancestry().hasErasedRows()
         ? Optional.of(

@@ -1,9 +1,13 @@
 package dev.isochrone.region.directory;
 
 /**
- * How far a copy of the global directory has got. Both numbers only rise. The version alone could
- * hide that a table is missing, because it also rises whenever a region publishes its nodes and
- * layout. So the table id is compared too.
+ * How far a copy of the global directory has got. Controllers compare it with what other servers
+ * have seen, to notice that their directory has gone back in time, for example after a start with
+ * older disks.
+ *
+ * <p>Both numbers only rise. The version alone could hide that a table is missing: it also rises
+ * whenever a region publishes its nodes and layout, so a directory that went back can reach the
+ * same version again without the table. So the table id is compared too.
  *
  * @param version of the global directory; 0 if unknown
  * @param lastTableId the greatest table id ever assigned; 0 if unknown

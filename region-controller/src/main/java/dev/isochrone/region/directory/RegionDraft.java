@@ -11,7 +11,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A mutable copy of a {@link RegionDirectoryState}, from which the next state is built. */
+/**
+ * A mutable copy of a {@link RegionDirectoryState}, the directory of one region's nodes and
+ * partitions. A change sets some fields, and {@code build} then makes the next immutable state.
+ * Each field is the component of the same name in that record.
+ */
 public final class RegionDraft {
   public long version;
   public Optional<RegionBinding> binding;

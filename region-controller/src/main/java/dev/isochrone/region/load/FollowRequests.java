@@ -21,10 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Executes operators' requests about rows that follow their users. Only the leader of the global
- * directory answers. Thread-safe; never blocks.
+ * Executes operators' requests about <b>follow-users</b>, the setting of a table that moves the
+ * home of rows to the region that writes them most. A <b>candidate</b> is a group of rows that is
+ * mostly written from a region other than its home. Only the leader of the global directory
+ * answers. Thread-safe; never blocks.
  *
- * @param latest the candidates of the last round
+ * @param latest the candidates of all tables, as the controller has last determined them
  */
 public record FollowRequests(ControlPlane controlPlane, Supplier<Candidates> latest) {
   private static final int CANDIDATES_MAX = 1_000;

@@ -14,14 +14,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out whether a later disk has replaced that of this controller. Asks the other controllers,
- * because a member that was removed from the global directory's group no longer learns anything.
+ * Finds out whether a later disk has replaced that of this controller. Each disk that a controller
+ * has had is a Raft member of its own, and they are numbered: {@code eu-west-a}, then {@code
+ * eu-west-a-disk2}. A controller that is started with a replaced disk must be refused.
+ *
+ * <p>It asks the other controllers for the global directory, which lists the disks. Its own copy
+ * can't tell, because a member that was removed from the global directory's group no longer learns
+ * anything.
  *
  * @param self this controller's disk
  * @param controllers all configured controllers
  * @param others the controllers to ask: the other configured voters of the global directory, or the
- *     other controllers of this region if the cluster has a single voter. Empty if that leaves no
- *     controller to ask
+ * other controllers of this region if the cluster has a single voter. Empty if that leaves no
+ * controller to ask
  */
 public record LaterDisk(
     DiskName self, Collection<NodeId> controllers, Optional<ControllerPeerClient> others) {

@@ -18,19 +18,23 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a {@link DirectoryRestore} needs to know about the directory of this controller's region.
- * The global directory names the nodes to ask for copies.
+ * What a {@link DirectoryRestore} needs to know about the directory of this controller's region. A
+ * restore rebuilds a directory whose majority of controllers is lost, from the newest copy that a
+ * node or controller has. The global directory names the nodes to ask for copies.
  *
- * <p>Its restore need not wait. A region directory grants no leases, and a new disk has already
- * waited for the former one before it got its name.
+ * <p>The restore of the global directory first waits for region leases to run out, and for disks
+ * that may only be unmounted. This one need not wait, so both durations in {@code find} are zero: a
+ * region directory grants no leases, and a controller's new disk has already waited for the former
+ * one before it got its name.
  */
 public record RegionRestore(
     Region region, Supplier<GlobalDirectoryState> global, Supplier<RegionDirectoryState> own)
     implements DirectoryRestore.Subject<RegionDirectoryCommand, RegionDirectoryState> {
 
   /**
-   * Keys count first: a node that missed a change of keys may have followed a directory that went
-   * back in time, up to a higher version.
+   * Orders copies from old to new. The version of the encryption keys counts first: a node that
+   * missed a change of keys may have followed a directory that went back in time, up to a higher
+   * version.
    */
   private static final Comparator<RegionDirectoryState> NEWER =
       Comparator.comparingLong(
@@ -94,7 +98,10 @@ public record RegionRestore(
         "earlier releases can't follow a restore; run 'isochrone upgrade finalize' first, with --without for the lost controllers");
   }
 
-  /** Regions and tables are in the global directory. */
+  /**
+   * The operator can give up regions and tables, but these are in the global directory. So this
+   * copy stays as it is.
+   */
   @Override
   public RegionDirectoryState giveUp(RegionDirectoryState copy, RestoreLosses losses) {
     return copy;

@@ -11,7 +11,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the nodes of some regions how far they are with a home version. */
+/**
+ * Asks the nodes of some regions how far they are with a home version. This is the waiting part of
+ * a fence: it is over when every region has, for all slots, every region's writes up to that
+ * region's freeze at this version.
+ */
 @FunctionalInterface
 public interface FreezeSurvey {
   /**

@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What a record says, without its place in the chain. Texts are cut to their limits.
+ * What a record of the audit log says, without its place in the chain of hashes that links the
+ * records. Texts are cut to their limits.
  *
+ * @param principal the caller; empty if unknown
+ * @param address the caller's IP address
+ * @param call the gRPC method, or one of the names {@code Log/...} for an event of the log itself
  * @param table empty if the call concerns none
  * @param keys the keyed hashes of row keys
  * @param count the number of events that the record stands for
@@ -49,7 +53,10 @@ public record AuditEntry(
     return new AuditEntry(time, "", "", call, AuditEvent.DONE, "", List.of(), detail, 1);
   }
 
-  /** Says that the size limit removes all records before this one. */
+  /**
+   * An entry which says that the log's size limit removes all records before the one with the
+   * number {@code firstKept}.
+   */
   static AuditEntry trim(Instant time, long firstKept) {
     return ofLog(time, TRIM, TRIM_DETAIL + firstKept);
   }

@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which refusals get a record of their own, by a token bucket, and counts the others by
- * caller. Not thread-safe.
+ * Keeps a flood of refused calls from filling the audit log. A token bucket decides which refusals
+ * get a record of their own. The others are counted by caller, and the counts become summary
+ * records. Not thread-safe.
  */
 final class RefusalLimiter {
   static final int BURST = 1_000;
   static final long SUMMARY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long REFILL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int CALLERS_MAX = 8;
+  /** Counts the refusals of all callers beyond the first {@code CALLERS_MAX}. */
   private static final Caller OTHERS = new Caller("", "", "refused");
 
   private record Caller(String principal, String address, String result) {}

@@ -17,6 +17,7 @@ public record CoordinatesPart(BigDecimal latitude, BigDecimal longitude) {
   public CoordinatesPart {
     required(latitude, "latitude");
     required(longitude, "longitude");
+    // Checks the ranges of both values.
     var _ = new Coordinates(micros(latitude), micros(longitude)).latitude();
   }
 

@@ -34,7 +34,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts the product's values to those of the checkers. */
+/**
+ * Converts the log entries and rows that a drill reads from a replica's disk into the model of the
+ * checkers, which have their own types for times, versions and rows.
+ */
 final class CheckerModel {
   private final Map<Integer, String> tableNames = new HashMap<>();
   private final Map<Integer, Boolean> isInAllRegions = new HashMap<>();
@@ -56,8 +59,9 @@ final class CheckerModel {
   }
 
   /**
-   * Converts a log entry of the region with this origin. Each write counts as a version, even if it
-   * was rejected, because no other write gets its timestamp.
+   * Converts a log entry of the region with this origin. The entry's writes get consecutive
+   * timestamps, beginning with the entry's own. Each write counts as a version, even if it was
+   * rejected, because no other write gets its timestamp.
    */
   static PartitionLog.Entry entry(LoggedEntry loggedEntry, int origin) {
     LogEntry entry = loggedEntry.entry();

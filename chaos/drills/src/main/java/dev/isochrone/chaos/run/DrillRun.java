@@ -42,6 +42,10 @@ import java.util.TreeMap;
  *   tables, clients -> CALIBRATION -> FAULTS, round by round -> HEALING -> SETTLING -> checks
  * </pre>
  *
+ * <p>During the calibration, clients work without faults. In each round, the {@code Nemesis}
+ * injects and removes the drill's faults. Healing waits until all servers serve again. Settling
+ * waits, with the clients stopped, until the replicas have converged.
+ *
  * <p>However the run ends, faults are removed, workers are stopped, and tables are dropped if the
  * cluster responds. The caller's thread runs the drill.
  */
@@ -69,6 +73,7 @@ public final class DrillRun {
   private final Drill drill;
   private final Params params;
   private final Provenance provenance;
+  /** In the order of the letters by which the drill names them, A first. */
   private final List<Region> regions;
   private final Recorder recorder;
   private final List<Phase> phases = new ArrayList<>();
@@ -350,6 +355,10 @@ public final class DrillRun {
             .with("converge_ms", LagStatistics.catchUpMillis(lags, phases.get(2).fromNanos()));
   }
 
+  /**
+   * Checks the longest time in which a region acknowledged no write, from the start of the faults
+   * on. The gaps during the calibration serve for comparison.
+   */
   private void checkWrites(String home, long faultsFrom) {
     WriteGaps before = WriteGaps.of(history(), home, phases.get(0).fromNanos(), faultsFrom);
     addCheckResult(WriteGaps.of(history(), home, faultsFrom, Long.MAX_VALUE).check(before));

@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A session at one moment, or a transaction without a known session.
+ * What PostgreSQL calls a backend, as {@code pg_stat_activity} shows it: a session at one moment,
+ * or a transaction without a known session, such as one of gRPC.
  *
  * @param pid negative unless it is a session
  * @param type for the column {@code backend_type}

@@ -15,6 +15,10 @@ import java.util.Optional;
 public final class FunctionLookup {
   private FunctionLookup() {}
 
+  /**
+   * Returns the function, and throws if there is none or the name is ambiguous. It also refuses a
+   * procedure that is named as a {@code FUNCTION}, and the reverse; {@code ROUTINE} fits both.
+   */
   public static UserFunction get(Resolver resolver, FunctionSignature signature) {
     String kind = Ascii.toLowerCase(signature.kind());
     Optional<List<Type>> types =
@@ -43,6 +47,10 @@ public final class FunctionLookup {
     return found.get(0);
   }
 
+  /**
+   * Whether the types are those of the function's input parameters, or of the arguments of a call.
+   * The two differ for a procedure, whose calls also pass its {@code OUT} parameters.
+   */
   private static boolean takes(UserFunction function, List<Type> types) {
     return types.equals(function.inputTypes())
         || types.equals(

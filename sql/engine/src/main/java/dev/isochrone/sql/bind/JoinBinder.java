@@ -20,8 +20,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Binds an explicit {@code JOIN}. */
+/**
+ * Binds an explicit {@code JOIN}: it resolves its names, and builds its plan.
+ *
+ * <p>A {@link Range} is the names that an item of {@code FROM} provides, its alias and its columns.
+ * The columns of an <b>open</b> range can be named without the alias. Its <b>presence</b> is a
+ * value that is null exactly if an outer join has found no row of the item.
+ */
 record JoinBinder(FromBinder from) {
+  /**
+   * Returns the plan and the ranges of the join.
+   *
+   * @param before the ranges of the earlier items of {@code FROM}, to which a {@code LATERAL} item
+   * may refer
+   */
   Source bind(From.Join join, List<Range> before) {
     Source left = from.bind(join.left(), before);
     List<Range> visible = new ArrayList<>(before);

@@ -14,10 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Advice on localities, from the tables and statements that the user may see. */
+/**
+ * Fills the system views that give advice on localities, from the tables and statements that the
+ * user may see.
+ */
 final class LocalityRows {
   private LocalityRows() {}
 
+  /**
+   * The rows of {@code isochrone_locality_advice}: suggested statements, in the order in which to
+   * run them.
+   */
   static void advice(Visible visible, Rows rows) {
     List<Sequence> sequences =
         visible.relations(Sequence.class).stream()
@@ -35,8 +42,9 @@ final class LocalityRows {
   }
 
   /**
-   * Lists the tables with a locality that lack a home in some region, each with the statement that
-   * adds those homes. Parents come before their children, which follow them.
+   * The rows of {@code isochrone_missing_homes}. A table with a locality has a list of homes, which
+   * can lack a region. This lists each such table with the statement that adds the missing homes.
+   * Parents come before their children, which follow them.
    */
   static void missingHomes(Visible visible, Rows rows) {
     List<Table> tables =
@@ -64,7 +72,10 @@ final class LocalityRows {
     }
   }
 
-  /** The statement that sets a table's locality again. */
+  /**
+   * The statement that sets a table's present locality again, which gives the table its missing
+   * homes.
+   */
   private static String repetition(Table table) {
     return PlacementOptions.ofLocality(table, table.locality().orElseThrow()).stream()
         .map(option -> option.split("=", 2))
@@ -78,6 +89,10 @@ final class LocalityRows {
                 ")"));
   }
 
+  /**
+   * The rows of {@code isochrone_remote_statements}: the statements seen at this node that need
+   * other regions, with the reasons.
+   */
   static void remoteStatements(Visible visible, Rows rows) {
     observed(visible)
         .forEach((source, seen) -> {

@@ -86,6 +86,7 @@ final class ObjectFunctions {
       functions.generator(
           "_pg_expandarray(%s[]) (x %s, n int4)".formatted(type, type), ObjectFunctions::expand);
     }
+    // For subscripts of the type name, which count from 0.
     functions.add(
         "isochrone_name_char(name, int4) char",
         (String name, Long at) ->

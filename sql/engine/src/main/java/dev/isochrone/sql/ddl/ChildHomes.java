@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps the rule that <b>a table with {@code home_of} has every home of its parent</b>. Otherwise
- * the child table would refuse the children of some parents.
+ * Keeps the rule that <b>a table with {@code home_of} has every home of its parent</b>. A table
+ * with a locality has a list of the homes that its rows may have. With {@code home_of}, each row
+ * takes the home of the parent row that its foreign key names, as an order takes that of its
+ * customer. Without the rule, the child table would refuse the children of some parents. A table
+ * gains a home by a rewrite.
  *
  * <pre>
  *   when                                   the rule holds because
@@ -23,8 +26,8 @@ import java.util.Set;
  *   a key is validated, as after an undrop the child and its descendants follow first
  * </pre>
  *
- * Tables of 0.4.0 can break the rule. They refuse rows of the missing homes until their locality,
- * or that of an ancestor, is set again.
+ * <p>Tables of 0.4.0 can break the rule. They refuse rows of the missing homes until their
+ * locality, or that of an ancestor, is set again.
  */
 final class ChildHomes {
   private final Editor editor;

@@ -28,7 +28,8 @@ import java.util.SortedSet;
 
 /**
  * Decides how a table of SQL is stored: the key, declared fields and placement of its {@link
- * TableSpec}.
+ * TableSpec}. A <b>field</b> is the name under which a column of SQL is stored. Parameters called
+ * {@code numbers} are the numbers of columns, PostgreSQL's {@code attnum}.
  *
  * <p>The <b>stored key</b> is the primary key where that is possible. With a locality, the home
  * precedes it. Otherwise rows are stored under a hidden random UUID, and an index enforces the
@@ -151,8 +152,9 @@ final class Layouts {
       Placement placement,
       int partitionKeyColumns) {
     Map<Integer, SqlColumn> columns = new LinkedHashMap<>();
-    // Each row of the new layout is written with all its fields, so no value is needed for rows
-    // that lack one. Only counters and sets keep theirs.
+    // A column's missing value is shown for rows that were written before the column was added.
+    // Each row of the new layout is written with all its fields, so no such value is needed. Only
+    // the counters and sets of a multi-master table keep theirs.
     definition
         .columns()
         .forEach(column ->

@@ -46,6 +46,7 @@ final class TemplateCopy {
     Edit edit =
         editor.run(each -> each.draft().copy(originals(each), this::nameOfCopy, context.random()));
     SqlTransaction transaction = context.transaction();
+    // Read all tables of the template as of one moment.
     transaction.snapshot().pinAll(/* isLocal= */ false);
     for (TableSpec original : Lists.transform(originals(edit), SqlObject::spec)) {
       if (original.attributes().links().kind() != Links.Kind.NO_ROWS) {

@@ -52,6 +52,7 @@ final class Truncation {
   private static List<Table> lock(Editor editor, Definition.Truncate truncate) {
     Context context = editor.context();
     while (true) {
+      // A savepoint of the locks is the number of those that the transaction has taken.
       int lockCount = context.locks().savepoint();
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
@@ -60,6 +61,7 @@ final class Truncation {
             context.authority().current(),
             table.partitionParent().filter(tables::contains).orElse(table));
         table.checkRestored();
+        // No other session knows a temporary or uncommitted table, so it needs no lock.
         if (context.workspace().isPrivate(table.spec())) {
           continue;
         }

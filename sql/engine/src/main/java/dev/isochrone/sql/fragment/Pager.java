@@ -13,7 +13,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds a fragment with a partition's rows for one page, and decides where that page ends.
+ * Feeds a fragment with a partition's rows for one page, and decides where that page ends. A
+ * <b>fragment</b> is a part of a query's plan that runs at a partition: a scan with filters,
+ * projections and joins. It returns its results to the gateway page by page, and keeps no state
+ * between pages. It takes its rows in batches ({@code next}, {@code moveTo}), or one by one ({@code
+ * nextRow}).
  *
  * <p>A join can give one scanned row many <b>results</b>. A full page ends after a scanned row if
  * possible. Otherwise it is <b>cut</b> among that row's results, and the next page reads the row
@@ -118,12 +122,18 @@ final class Pager implements Batches.Source {
     return Optional.ofNullable(deferred);
   }
 
-  /** See {@link Fragment.Page}. */
+  /**
+   * If the page was cut, how many results of its last row this page and earlier ones have returned;
+   * otherwise 0.
+   */
   long unfinished() {
     return isCut ? results : 0;
   }
 
-  /** See {@link Fragment.Page}. */
+  /**
+   * How many rows the page has taken from the partition without reaching them. The next page must
+   * read them again.
+   */
   int unread() {
     return batch.size() - 1 - current;
   }

@@ -27,6 +27,13 @@ public enum WindowFunction {
         .findAny();
   }
 
+  /**
+   * Computes the function's value for one row.
+   *
+   * @param rows the rows of one {@code PARTITION BY} group, in the window's order. Rows that are
+   * equal in that order are peers, and {@code rows.group} numbers these sets of peers from 0
+   * @param row the position among them, from 0
+   */
   @Nullable Object evaluate(WindowPartition rows, int row) {
     return switch (this) {
       case ROW_NUMBER -> row + 1L;
@@ -43,7 +50,10 @@ public enum WindowFunction {
     };
   }
 
-  /** The first tiles get one row more than the others. */
+  /**
+   * Divides the rows into this many tiles, and returns the row's tile, from 1. A tile has {@code
+   * small} rows, but the first {@code large} tiles get one row more.
+   */
   private static Long tile(int row, int size, long tiles) {
     if (tiles < 1) {
       throw SqlState.INVALID_ARGUMENT_FOR_NTILE.error(
@@ -54,6 +64,10 @@ public enum WindowFunction {
     return 1 + (row < large * (small + 1) ? row / (small + 1) : (row - large) / small);
   }
 
+  /**
+   * Computes {@code lag} or {@code lead}. The binder always supplies all three arguments: the
+   * value, the distance, and the default for a row outside the partition.
+   */
   private @Nullable Object neighbour(WindowPartition rows, int row) {
     if (!(rows.argument(row, 1) instanceof Long distance)) {
       return null;

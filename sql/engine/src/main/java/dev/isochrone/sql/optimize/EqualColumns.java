@@ -26,12 +26,15 @@ import java.util.Set;
 
 /**
  * Groups the columns that a finished plan compares for equality, for the {@link Footprint} of a
- * statement. {@code a.x = b.y AND b.y = c.z} puts three columns into one group. Unlike {@link
- * Equalities}, it ignores outer joins and limits, so it serves only estimates.
+ * statement: the summary of how it finds its rows, from which the advice on localities works.
+ * {@code a.x = b.y AND b.y = c.z} puts three columns into one group. Unlike {@link Equalities}, it
+ * ignores outer joins and limits, so it serves only estimates.
  */
 public final class EqualColumns {
+  /** Has an edge between two columns of the plan ({@code ValueSlot}s) that are equal. */
   private final MutableGraph<ValueSlot> equal =
       GraphBuilder.undirected().allowsSelfLoops(true).build();
+  /** The columns that equal a value which depends on no row, such as a constant or parameter. */
   private final Set<ValueSlot> given = new HashSet<>();
   private final Set<Node> seen = Sets.newIdentityHashSet();
 

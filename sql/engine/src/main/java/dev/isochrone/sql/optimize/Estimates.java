@@ -44,8 +44,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates numbers of rows. It tests conditions on the samples of tables, so it needs no
- * histograms, and knows when conditions are correlated.
+ * Estimates numbers of rows for the optimizer. It tests conditions on the samples of tables, so it
+ * needs no histograms, and knows when conditions are correlated. A <b>slot</b> here is a {@code
+ * ValueSlot}, the place of one value of the current row in a plan, and a scalar is an expression.
  */
 final class Estimates {
   private static final double UNKNOWN_TABLE_ROWS = 10_000;
@@ -56,9 +57,14 @@ final class Estimates {
   private record Origin(TableScan scan, int position) {}
 
   private final Context context;
+  /** The column of a table from which each slot gets its values. {@code rows} fills it. */
   private final Map<ValueSlot, Origin> origins = new HashMap<>();
   private final Map<Table, Sample> samples = new HashMap<>();
   private final Map<ValueSlot, Double> distinct = new HashMap<>();
+  /**
+   * For each tested condition, the rows of its table's sample that meet it; empty if it can't be
+   * tested.
+   */
   private final IdentityHashMap<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
   private final IdentityHashMap<Node, Double> rows = new IdentityHashMap<>();
 
@@ -70,7 +76,11 @@ final class Estimates {
     return Math.max(1, sample(table).rowCount());
   }
 
-  /** The cost of asking the homes of a scan once. It expects a tenant to be here. */
+  /**
+   * The cost of asking the homes of a scan once: a local request, or a round trip to another
+   * region. If the scan reads only known homes of a by-row table, such as one tenant's, it expects
+   * them to be this region.
+   */
   double requestCost(TableScan scan) {
     Store store = context.store();
     return (scan.table().isGlobal()
@@ -269,9 +279,10 @@ final class Estimates {
   }
 
   /**
-   * Restricts which other statements may share this plan, after a condition with parameters was
-   * tested on the sample. For an equality, their values must be about as frequent as the present
-   * one. For any other condition, they need the same literals.
+   * Restricts which other statements may share this plan. The plan is a {@code Template} with
+   * parameters in the places of literals, and a condition with such parameters was just tested on
+   * the sample with the present values. For an equality, other statements' values must be about as
+   * frequent as the present one. For any other condition, they need the same literals.
    */
   private void limitValues(Template template, Scalar condition, TableScan scan, Execution run) {
     Comparison equality =

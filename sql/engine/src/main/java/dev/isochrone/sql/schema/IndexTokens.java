@@ -40,7 +40,11 @@ import org.jspecify.annotations.Nullable;
  * @param key its position in the index
  */
 public record IndexTokens(Index index, int key) {
-  /** Stands for an operator whose operand is the result of {@link TrigramFunctions#NEEDED}. */
+  /**
+   * A pseudo-operator for searches by similarity. Its operand is the result of {@link
+   * TrigramFunctions#NEEDED}: an array of trigrams of which every similar text has at least one. If
+   * the array is empty, any row may match.
+   */
   public static final String SIMILAR = "has any of";
 
   /** The entries of one row must fit into an ordinary transaction. */
@@ -98,7 +102,7 @@ public record IndexTokens(Index index, int key) {
         };
   }
 
-  /** What a row needs, so that the operator can hold between its key and a value. */
+  /** The tokens that a row must have, so that the operator can hold between its key and a value. */
   public TokenQuery query(String operator, @Nullable Object value) {
     if (value == null) {
       return TokenQuery.NONE;

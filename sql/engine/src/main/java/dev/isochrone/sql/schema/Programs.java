@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Parses the bodies of functions once, and follows their calls. Thread-safe. */
+/**
+ * Parses the body of each user-defined function once, into a {@code Program}, and finds the
+ * functions that it may call, directly or through others. Thread-safe.
+ */
 public final class Programs {
   /** Weak keys are compared by identity, and schemas share their unchanged definitions. */
   private static final Map<FunctionDefinition, Program> PARSED =
@@ -45,7 +48,8 @@ public final class Programs {
 
   /**
    * All that decides what a function computes for an index: the sources and settings of the
-   * function, and of all that it may call. Empty for other objects.
+   * function, and of all that it may call. The set has one list for each of these functions, which
+   * begins with its source. Empty for an object that is no function.
    */
   public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
     return UserFunction.of(object).stream()

@@ -11,10 +11,13 @@ import dev.isochrone.sql.type.Types;
 import java.util.Optional;
 
 /**
- * A stored table with its decoded definition.
+ * An object of SQL. Every object, even a view or a function, is stored as a table in the directory;
+ * this is that table with its decoded definition. Its <b>parts</b> are such things as its indexes,
+ * constraints and triggers.
  *
  * @param schema the SQL name of its namespace
- * @param oid derived from the table's first id, so loads and renames keep it
+ * @param oid derived from the table's first id, which stays when a load replaces the table. So
+ * loads and renames keep the OID
  */
 public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition definition) {
   /** PostgreSQL's lowest OID for objects of users. */
@@ -35,12 +38,18 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return part - (part - FIRST_OID) % OIDS;
   }
 
-  /** A copy that a restore has given another name goes by that name. */
+  /**
+   * The SQL name, without its schema. A copy that a restore has given another name goes by that
+   * name.
+   */
   public String name() {
     return isCopy() ? spec.name().table() : definition.name();
   }
 
-  /** See {@link ObjectDefinition#id}. */
+  /**
+   * The random number by which other definitions refer to this one. Unlike the table's id, it
+   * survives loads and restores.
+   */
   public long id() {
     return definition.id();
   }
@@ -53,6 +62,7 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
     return definition.protection();
   }
 
+  /** Whether it is a collation or an extension. */
   public boolean isAddOn() {
     return definition.body() instanceof AddOn;
   }
@@ -92,7 +102,11 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
         : "'" + text.replace("'", "''") + "'";
   }
 
-  /** See {@link ObjectDefinition#comments}. */
+  /**
+   * The text of a {@code COMMENT ON}.
+   *
+   * @param subject 0 for the object, a column's number, or the negated number of a part
+   */
   public Optional<String> comment(int subject) {
     return Optional.ofNullable(definition.comments().get(subject));
   }

@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
  * across writes, DDL and commits.
  */
 final class NestedStatements implements Host {
+  /**
+   * Limits the cache of plans by the length of their texts. A plan counts as at least {@code
+   * PLAN_CHARACTERS_MIN}.
+   */
   private static final int CACHED_CHARACTERS_MAX = 256 << 10;
   private static final int PLAN_CHARACTERS_MIN = 512;
 

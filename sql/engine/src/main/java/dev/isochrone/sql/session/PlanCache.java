@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 /**
  * The plans that the sessions of a node share; {@code SharedPlans} uses and fills the cache. Plans
  * are found by the <b>shape</b> of their statement, which is its text without the values of its
- * literals.
+ * literals. A shape can have several plans, because some literals change the plan, for example a
+ * value that a partial index names.
  *
- * <p>A plan lasts as long as a sample of a table ({@code Samples.AGE_MAX}), and all plans together
- * take about a thirty-second of the heap. Thread-safe.
+ * <p>The planner estimates costs from samples of the tables' rows, so a plan lasts only as long as
+ * such a sample ({@code Samples.AGE_MAX}). All plans together take about a thirty-second of the
+ * heap. Thread-safe.
  */
 final class PlanCache {
   /**
@@ -82,7 +84,8 @@ final class PlanCache {
 
   /**
    * Returns the plans of a shape, which may have expired. If the shape is new, it returns empty,
-   * and remembers the shape with an empty list of plans.
+   * and remembers the shape with an empty list of plans. So the caller can tell a shape's first use
+   * from its second, and caches plans only for shapes that recur.
    */
   Optional<List<CachedPlan>> find(Key key) {
     Entry known = entries.getIfPresent(key);
@@ -92,7 +95,10 @@ final class PlanCache {
     return Optional.ofNullable(known).map(Entry::plans);
   }
 
-  /** Replaces the plans of a shape. If two sessions add one at once, only the later one stays. */
+  /**
+   * Replaces the plans of a shape by those that are still good ({@code kept}) and a new one. If two
+   * sessions add one at once, only the later one stays.
+   */
   void add(Key key, List<CachedPlan> kept, CachedPlan plan) {
     entries.put(key, entryOf(Stream.concat(kept.stream(), Stream.of(plan)).toList()));
   }

@@ -37,7 +37,8 @@ public interface StoreTransaction {
    * @param isSingleStatement whether it ends after one statement, so it may use tables that are not
    * transactional
    * @param isOneRead whether it only gets rows once, so it needs no snapshot
-   * @param isDump whether it may read tables that are not transactional outside its snapshot
+   * @param isDump whether it is a read-only transaction of {@code pg_dump}, and so may read tables
+   * that are not transactional outside its snapshot
    */
   record Options(
       boolean isReadCommitted,
@@ -76,7 +77,10 @@ public interface StoreTransaction {
     PRESENCE,
     /** The commit fails if the rows have changed, at any isolation level. */
     VALIDATE,
-    /** Reads the snapshot of the last {@link StoreTable#searchChildren}. */
+    /**
+     * Finds all children, by a foreign key, of rows that the transaction has removed. Reads the
+     * snapshot of the last {@link StoreTable#searchChildren}.
+     */
     CHILDREN,
     /** Reads the present of a table that the transaction has closed. Nothing needs validating. */
     CLOSED,

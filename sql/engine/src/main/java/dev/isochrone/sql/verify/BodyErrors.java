@@ -26,7 +26,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of {@code verify_functions()}: the errors in the functions that the caller owns. */
+/**
+ * The rows of {@code verify_functions()}: the errors that a check finds in the bodies of the
+ * functions that the caller owns. A trigger function is checked once for each of its triggers,
+ * because the columns of {@code NEW} and {@code OLD} depend on the trigger's table.
+ */
 final class BodyErrors {
   static final String SIGNATURE =
       "verify_functions() (name text, line int4, code text, message text, needed_by text) volatile";
@@ -39,7 +43,10 @@ final class BodyErrors {
    */
   private final Map<Integer, String> neededBy = new HashMap<>();
 
-  /** By the ids of trigger functions. */
+  /**
+   * A call without rows for each trigger of the caller's tables, by the id of the trigger's
+   * function.
+   */
   private final ListMultimap<Long, TriggerCall> calls = ArrayListMultimap.create();
 
   private BodyErrors(Context context) {

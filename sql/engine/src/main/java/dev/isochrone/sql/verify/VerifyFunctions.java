@@ -11,7 +11,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The functions of SQL that run a {@link Verification}, outside the caller's transaction. */
+/**
+ * The functions of SQL that check the database: {@code verify_indexes}, {@code repair_indexes} and
+ * {@code verify_foreign_keys} run a {@link Verification} of one table against its rows, outside the
+ * caller's transaction. {@code verify_functions} checks the bodies of functions.
+ */
 public final class VerifyFunctions {
   private static final String RESULT =
       " (name text, problem text, found int8, repaired int8, example text, hint text) volatile";

@@ -8,7 +8,12 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
 
-/** The context of a continuous view's expressions. A row must give the same values at any time. */
+/**
+ * The context in which the expressions of a continuous view are bound and computed. That is a
+ * materialized view which follows the changes of its tables. A row must give the same values at any
+ * time and in any session, so the time zone is that of the view's definition, the styles are the
+ * defaults, and the present time is refused.
+ */
 final class ViewContext extends StoredContext {
   private final ZoneId timeZone;
   private final boolean hasClock;

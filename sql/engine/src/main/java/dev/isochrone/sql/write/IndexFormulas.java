@@ -15,7 +15,11 @@ import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 
-/** Binds the stored expressions and predicates of indexes, alike for all sessions. */
+/**
+ * Binds the stored text of an index's expression or predicate, such as {@code lower(email)}: it
+ * resolves the names, and returns what computes the value for a row. All sessions must compute the
+ * same index entries, so no session's settings or search path are used.
+ */
 public final class IndexFormulas {
   private static final Library LIBRARY = new Library(Routines.BUILT_IN, List.of());
 

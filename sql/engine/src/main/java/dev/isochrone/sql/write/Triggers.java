@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fires the triggers of one statement. A writer fires none unless its caller uses {@link #begin}.
- * SQL and gRPC do that; restores, replays, erasures and expiry don't.
+ * SQL and gRPC do that; restores, replays, erasures and expiry don't. In this class, a partition is
+ * one of {@code PARTITION BY}.
  *
  * <pre>
  * begin           BEFORE STATEMENT, once for each table and event
@@ -49,15 +50,18 @@ public final class Triggers {
   private final Context context;
   private final RowWriter writer;
   private final Map<Table, Backlog> backlogs = new LinkedHashMap<>();
+  /** The OIDs of the tables for which {@code stepThrough} was called. */
   private final Set<Integer> stepwise = new HashSet<>();
+  /** Whether the statement fires triggers, which is so from its first {@code begin} on. */
   private boolean isOn;
 
   /**
    * The {@code AFTER} triggers that are left to fire for a table.
    *
-   * @param rows the changed rows as {@code RowEdit.toEntry}. The tag of each lists the numbers of
-   * its triggers
+   * @param rows the changed rows as {@code RowEdit.toEntry} encodes them. Element 0 of each lists
+   * the numbers of the triggers that fire for it
    * @param ofRows the row triggers, by their numbers
+   * @param ofStatement the {@code AFTER STATEMENT} triggers of each event that has begun
    */
   private record Backlog(
       RowSpool rows, Map<Long, BoundTrigger> ofRows, Map<Event, List<BoundTrigger>> ofStatement) {}
@@ -204,6 +208,7 @@ public final class Triggers {
     return isReplica;
   }
 
+  /** Fires all queued {@code AFTER} triggers, at the end of the statement. */
   void finish() {
     for (Backlog backlog : backlogs.values()) {
       for (@Nullable Object[] entry : backlog.rows()) {
@@ -287,7 +292,10 @@ public final class Triggers {
           : context.functions().useCount(table);
     }
 
-    /** The row triggers of the partitions for another event, which a moving row fires. */
+    /**
+     * The row triggers of the partitions for another event. An update that moves a row to another
+     * partition needs them, because it fires as a deletion and an insert.
+     */
     Firing ofRows(Event event) {
       return new Firing(table, List.of(), beginInPartitions(table, event, List.of()));
     }

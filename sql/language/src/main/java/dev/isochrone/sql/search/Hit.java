@@ -8,7 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A word in a document, with the operands of a query that it satisfies. */
+/**
+ * A word of a document in a full-text search. Ranking and headlines use hits to find the passages
+ * that match a query.
+ *
+ * @param position the word's position in the document
+ * @param weight the word's weight in its {@code tsvector}; 0 for a headline
+ * @param operands the words of the query that this word satisfies
+ */
 record Hit(int position, int weight, List<Lexeme> operands) {
   /**
    * Returns the length of the shortest prefix of the hits that matches the query, or 0 if none

@@ -49,7 +49,11 @@ public sealed interface Definition extends Statement {
       Generation generation,
       SequenceOptions sequence) {}
 
-  /** What fills a column: a sequence as {@code serial} or as an identity, or its expression. */
+  /**
+   * What fills a column. {@code SERIAL} is the sequence of a {@code serial} type. {@code
+   * BY_DEFAULT} and {@code ALWAYS} are the sequence of {@code GENERATED ... AS IDENTITY}. {@code
+   * STORED} is the expression of a generated column.
+   */
   enum Generation {
     NONE,
     SERIAL,

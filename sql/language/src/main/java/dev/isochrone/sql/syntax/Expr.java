@@ -9,6 +9,9 @@ import java.util.Optional;
  * {@link Call}, {@code LIKE} the {@link Operator} {@code ~~}, and {@code BETWEEN} two comparisons.
  */
 public sealed interface Expr {
+  /**
+   * The index of a character of the statement's text, at which errors about this expression point.
+   */
   int at();
 
   /**

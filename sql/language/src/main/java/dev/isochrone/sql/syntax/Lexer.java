@@ -12,12 +12,17 @@ import java.util.List;
 final class Lexer {
   private static final String OPERATOR_CHARACTERS = "+-*/<>=~!@#%^&|`?";
 
-  /** Only an operator with one of these may end in a plus or minus. */
+  /**
+   * Only an operator with one of these may end in a plus or minus. So {@code a*-1} has two
+   * operators, and {@code a@-1} has one.
+   */
   private static final CharMatcher UNUSUAL = CharMatcher.anyOf("~!@#%^&|`?");
 
   private final String text;
   private final List<Token> tokens = new ArrayList<>();
+  /** The position at which the current token begins. */
   private int start;
+  /** The position of the first character that is not read yet. */
   private int next;
 
   private Lexer(String text) {

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The parsed body of a function. The positions in its errors don't refer to the client's statement.
+ * The parsed body of a function in SQL or PL/pgSQL. The positions in its errors don't refer to the
+ * client's statement.
  *
- * @param block empty for a function in SQL
+ * @param block the outermost block of PL/pgSQL; empty for a function in SQL
  * @param statements all SQL in the source
- * @param usesTables false if only the functions that it calls can use tables
- * @param calls the names of those functions
+ * @param usesTables whether the body itself may use tables. If false, the functions that it calls
+ * still can
+ * @param calls the names of the functions that the source calls
  */
 public record Program(
     Optional<Pl.Block> block,
@@ -44,6 +46,12 @@ public record Program(
     }
   }
 
+  /**
+   * Creates the program from its parsed parts.
+   *
+   * @param isDynamic whether the source has an {@code EXECUTE}, whose text is only known at run
+   * time and so may use any table
+   */
   static Program of(
       String source,
       Optional<Pl.Block> block,

@@ -17,15 +17,22 @@ import java.util.stream.Stream;
 
 /**
  * Translates the documents in a feed's page from their stored fields to the SQL columns of their
- * table. In a {@link Replacement}, the old and the new rows belong to two tables, each with its own
- * columns. Rows that look the same in both are then left out.
+ * table. The two can differ, because SQL renames, drops and adds columns without rewriting rows.
+ *
+ * <p>A truncation or rewrite replaces a table by another one, and the feed shows the difference
+ * between them as changes, a {@link Replacement}. The old and the new rows then belong to two
+ * tables, each with its own columns. Rows that look the same in both are left out.
  *
  * @param before translates the old rows
  * @param after translates the new rows
  */
 public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacement) {
 
-  /** Call it before the request reads its page. */
+  /**
+   * Finds the tables of the request's changes. Call it before the request reads its page.
+   *
+   * @param isByColumn false if the consumer gets the stored documents unchanged
+   */
   public static ShownChanges open(RowViews views, FeedRequest request, boolean isByColumn)
       throws RefusedException {
     if (!(request.start() instanceof FeedStart.Token given)) {
@@ -40,7 +47,9 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
         token.replaced().isPresent());
   }
 
-  /** See {@link ShownRows#pageRows}. */
+  /**
+   * Reduces the number of changes in a page, so that the translation can't make the page too large.
+   */
   public FeedRequest limit(FeedRequest request) {
     int changesMax = before.pageRows(after.pageRows(request.changesMax()));
     return new FeedRequest(

@@ -35,6 +35,10 @@ import java.util.function.Supplier;
 /**
  * Reads the past of single rows from this node's replicas. History is on the disk, so the reads run
  * on an executor. Thread-safe; never blocks. No future that it returns completes exceptionally.
+ *
+ * @param moments tells the span of moments that a replica can serve, from its floor to its safe
+ * time
+ * @param sealer decrypts the rows of subjects
  */
 record PastReads(
     LocalReplicas replicas,
@@ -69,9 +73,13 @@ record PastReads(
       LocatedRow row, ReadRequest request, PartitionReplica replica, HlcTimestamp moment)
       throws FormatException, RefusedException {
     StoredKey key = row.place().key();
+    // A split or merge can move the row's slot. So check before the read that the replica has
+    // received the rows, and after the read that it has not given them away.
     Checks.require(
         DroppedTable.check(replica.metadata(), row.table().id())
             .or(() -> OwnSlots.checkCopied(replica, key)));
+    // A patch is written over some time, but appears at once. A moment within that time must not
+    // see a part of it.
     ReadTime at = new Visibility(row.table()).storedAt(moment);
     Optional<StoredRow> then =
         replica.store().history().asOf(key, replica.store().newest(key), at).orThrow();
@@ -123,7 +131,8 @@ record PastReads(
       }
       RowVersion version = RecordCodec.decode(key, stored.record());
       HlcTimestamp shownAt = visibility.shownAt(version.time(), stored.record());
-      // MAX marks a version of a patch that is not published yet.
+      // `shownAt` is when readers first see the version. MAX marks a version of a patch that is not
+      // published yet.
       if (!shownAt.equals(HlcTimestamp.MAX)) {
         entries.add(
             new VersionPage.Entry(version.version(), shownAt, sealer.document(key, version)));

@@ -9,9 +9,10 @@ import dev.isochrone.model.request.ReadAnswer;
 import java.util.Optional;
 
 /**
- * Applies a node's {@link HomeFence} to requests that it answers as the home of their row, so that
- * a region that may have been failed over acknowledges nothing. The process can pause after any
- * check, so only a check after the write or read proves that the lease still held.
+ * Applies a node's {@link HomeFence}, the check of its region lease, to requests that it answers as
+ * the home of their row. So a region that may have been failed over acknowledges nothing. The
+ * process can pause after any check, so only a check after the write or read proves that the lease
+ * still held.
  */
 public record FencedAnswers(Region region, HomeFence fence) {
   private static final Refusal UNKNOWN =
@@ -33,8 +34,8 @@ public record FencedAnswers(Region region, HomeFence fence) {
   }
 
   /**
-   * The answer to a write: its outcome is unknown if it was applied and the fence is closed by now.
-   * A failed condition counts as applied, because it tells as much about the row as a read.
+   * The answer to a write: its outcome is unknown if it was applied and the fence refuses by now. A
+   * failed condition counts as applied, because it tells as much about the row as a read.
    */
   public Outcome<Version> afterWrite(LocatedRow row, Outcome<Version> written) {
     boolean isApplied =

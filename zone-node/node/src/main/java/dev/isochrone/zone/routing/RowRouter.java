@@ -41,6 +41,11 @@ import java.util.function.Supplier;
  * nodes. Thread-safe; never blocks.
  */
 public final class RowRouter {
+  /**
+   * Replaces a leader's {@code RULE_CHANGED} when this node, not the caller, has put the schema
+   * version into a read. It is this node whose directory is behind, so the caller need only try
+   * again.
+   */
   private static final Refusal BEHIND_LEADER =
       Refusal.later(
           RefusalCode.NOT_READY,
@@ -84,8 +89,9 @@ public final class RowRouter {
   }
 
   /**
-   * Locates the row of a read. A read as of a moment before its table was replaced gets the row of
-   * the predecessor.
+   * Locates the row of a read. A truncation, load or rewrite replaces a table by a new one, and
+   * keeps the old one as its predecessor. A read as of a moment before that gets the row of the
+   * predecessor.
    */
   public Outcome<LocatedRow> locate(ReadRequest read) {
     Directory current = directory.get();
@@ -125,7 +131,11 @@ public final class RowRouter {
     return isLocal(region) ? replicas.findLeader(row.partition().id()) : Optional.empty();
   }
 
-  /** Refuses a request that must not be forwarded to the given region; empty if it may. */
+  /**
+   * Decides whether a request that this node can't serve may be forwarded to the given region.
+   * Returns empty if it may, and otherwise the refusal for the caller. A request that forbids
+   * forwarding gets a refusal that says where to send it.
+   */
   public Optional<Refusal> redirect(LocatedRow row, Region region, RequestHeader request) {
     if (isDepartingPeer(region, row)) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
@@ -139,7 +149,10 @@ public final class RowRouter {
             : Refusal.notHome(region, row.home().epoch()));
   }
 
-  /** Whether the region is another one, and departs. */
+  /**
+   * Whether the region is another one, and is being removed from the cluster or was declared lost.
+   * Callers must not be sent there, because it may already have given its rows away.
+   */
   public boolean isDepartingPeer(Region region, LocatedRow row) {
     return !isLocal(region)
         && DepartingHomes.isDeparting(region, directory(), replicas.find(row.partition().id()));
@@ -207,8 +220,9 @@ public final class RowRouter {
   }
 
   /**
-   * Whether a row belongs to another domain than the region's. A relocation keeps such rows in a
-   * store for some time.
+   * Whether a row belongs to another residency domain than the region's. A relocation leaves such
+   * rows in the region's stores for some time, so scans, feeds and lists of conflicts use this to
+   * skip them.
    */
   public static boolean isOfOtherDomain(
       Directory directory, TableSpec table, StoredKey key, Region region) {

@@ -38,8 +38,10 @@ import java.util.function.IntSupplier;
 
 /**
  * Opens the scans of a node, runs them on a small thread pool, and limits their number, age and
- * memory. A scan in the order of the primary key over several partitions is a <b>merge</b>: {@code
- * divide} splits it into one part for each partition, and each part is opened like any other scan.
+ * memory. A scan reads one <b>segment</b> after the other: its part in one partition, from one
+ * snapshot of a local replica. A scan in the order of the primary key over several partitions is a
+ * <b>merge</b>: {@code divide} splits it into one part for each partition, and each part is opened
+ * like any other scan.
  *
  * <p>Thread-safe; never blocks, except for the tasks passed to {@link #execute} and for {@link
  * #close}.
@@ -60,6 +62,7 @@ public final class ScanManager implements AutoCloseable {
   private final ScanLimits limits;
   private final ScanRouter router;
   private final ScanRedirects redirects;
+  /** A scan holds one from {@code open} until it is closed or has failed to open. */
   private final Semaphore scanPermits;
   private final Semaphore taskPermits = new Semaphore(OTHER_TASKS_MAX);
   private final ThreadPoolExecutor executor;
@@ -212,6 +215,10 @@ public final class ScanManager implements AutoCloseable {
     return leader.awaitDecided(leader.transactions().writing(scan.segment().keys()));
   }
 
+  /**
+   * Opens the first segment and registers the scan, on a scan thread. The scan takes over the
+   * caller's permit; a refusal releases it.
+   */
   private Outcome<Scan> read(LocatedScan located, ServingReplica serving, Consumer<Refusal> onEnd) {
     OpenScan entry = new OpenScan(TimeLimit.in(limits.ageMax(), context.ticker()), onEnd);
     Scan.OpenSegment first = null;
@@ -323,8 +330,9 @@ public final class ScanManager implements AutoCloseable {
   }
 
   /**
-   * Ends the oldest scans that keep flushed memtables in memory, until the others keep at most this
-   * much. Returns what they keep. Must be called periodically.
+   * Limits the memory that the snapshots of scans hold on to: a snapshot keeps its memtables in the
+   * heap even after they were flushed. Ends the oldest scans with such memtables, until the others
+   * keep at most this much. Returns what they keep. Must be called periodically.
    */
   public long limitMemory(long bytesMax) {
     List<Map.Entry<OpenScan, Scan>> newestFirst = new ArrayList<>(openScans.entrySet());

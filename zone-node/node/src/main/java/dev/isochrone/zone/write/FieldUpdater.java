@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Changes some fields of a row and keeps the others: reads the row and writes it if it has not
- * changed meanwhile, until that succeeds or the deadline passes. Each failure means that another
- * write succeeded. Thread-safe; never blocks.
+ * Changes some fields of a row and keeps the others, which the API calls a <b>merge</b>. It reads
+ * the row and writes it if it has not changed meanwhile, until that succeeds or the deadline
+ * passes. Each failure means that another write succeeded. A multi-master table with the conflict
+ * policy {@code merge} needs no read: it takes the fields directly, as a patch. Thread-safe; never
+ * blocks.
  */
 public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWrites writes) {
   public static final Refusal HAS_SIBLINGS =

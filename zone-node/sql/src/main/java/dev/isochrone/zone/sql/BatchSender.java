@@ -29,9 +29,10 @@ import java.util.function.UnaryOperator;
  * each <b>batch</b>, the rows of one partition key, is a plain write. Several are under way at
  * once. Not thread-safe.
  *
- * <p>Each batch has a write session, so it can be repeated after an election and still adds to its
- * counters only once. If a batch fails after anything may have been written, the error says that
- * the commit may be partial.
+ * <p>Each batch has a write session, a numbered identity by which its partition recognizes a
+ * repeated write. So the batch can be repeated after an election, and still adds to its counter
+ * columns only once. If a batch fails after anything may have been written, the error says that the
+ * commit may be partial.
  */
 final class BatchSender {
   private static final int UNANSWERED_MAX = 128;
@@ -39,6 +40,7 @@ final class BatchSender {
 
   private final StoreContext context;
   private final Waiter waiter;
+  /** The SQL session's token, which each answered write advances. */
   private final AtomicReference<SessionToken> seen;
 
   /** After a failed condition, returns those rows of the batch that are worth another write. */
@@ -46,9 +48,20 @@ final class BatchSender {
 
   private final Queue<Sent> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
+  /** The write concern of the next batches. It falls to {@code HOME} once a batch has missed it. */
   private WriteConcern concern;
+  /**
+   * Whether any part of the commit may have taken effect, including its changes of other tables.
+   */
   private boolean mayHaveWritten;
+  /**
+   * The first refusal that has failed a batch for good. No further batch of the commit is begun.
+   */
   private Optional<Refusal> failure = Optional.empty();
+  /**
+   * Present if a batch was written, but in too few regions. The other batches are still written,
+   * and {@code send} throws this at its end.
+   */
   private Optional<Refusal> unmetConcern = Optional.empty();
 
   private record Sent(
@@ -69,7 +82,11 @@ final class BatchSender {
     this.mayHaveWritten = hasCommitted;
   }
 
-  /** See {@link MultiMasterStore#send}. */
+  /**
+   * Writes each batch at most once, and blocks until all are answered.
+   *
+   * @param phases groups of batches, each of which begins when the one before it is written
+   */
   void send(List<Iterator<Batch>> phases) {
     try {
       phases.forEach(this::sendPhase);

@@ -67,10 +67,14 @@ import org.jspecify.annotations.Nullable;
  * in memtables in front of an engine.
  *
  * <p>The apply thread writes the changes of a log entry and then ends the entry. Changes are
- * readable immediately and flushed later: a memtable is frozen at the end of an entry and written
- * as one batch together with its metadata. So the engine always holds the exact state at one log
- * position. Everything that is only in memory is also in the log and will be replayed after a
- * restart.
+ * readable immediately and flushed later: a memtable is <b>frozen</b> at the end of an entry, which
+ * means that it takes no more changes, and is written as one batch together with its metadata.
+ * (That is unrelated to the freeze of a home version.) So the engine always holds the exact state
+ * at one log position. Everything that is only in memory is also in the log and will be replayed
+ * after a restart.
+ *
+ * <p>A <b>checkpoint</b> is a second copy of the flushed state, from which a restart can recover.
+ * An <b>install</b> replaces the whole content by that of another replica.
  *
  * <p>Threads: methods marked "apply thread" must be called by the thread that applies entries, or
  * after it has ended. All others are thread-safe. Readers see a row as soon as it is written, but
@@ -129,6 +133,10 @@ public final class PartitionStore implements AutoCloseable {
 
   private final AtomicLong rowPuts = new AtomicLong();
 
+  /**
+   * Collects the flushed keys for a reader that copies the engine's content, and must read them
+   * again.
+   */
   private volatile Optional<FlushedKeys> watcher = Optional.empty();
   private final List<RowChanges> subscribers = new CopyOnWriteArrayList<>();
   private volatile boolean isFlushRequested;
@@ -136,10 +144,12 @@ public final class PartitionStore implements AutoCloseable {
 
   // Used only by the apply thread.
   private SnapshotTracker.@Nullable Entry currentEntry; // Null until the entry writes a row.
+  /** Whether the current log entry has changed anything, and has not ended yet. */
   private boolean insideEntry;
   // The last completed entry, unless its memtable is frozen.
   private @Nullable CompletedEntry completedEntry;
   private @Nullable TimeLimit flushDeadline; // Null while a flush would gain nothing.
+  /** The log position at which the last memtable was frozen. */
   private LogPosition lastFrozen;
   private long lastFrozenLoggedBytes;
 
@@ -616,6 +626,7 @@ public final class PartitionStore implements AutoCloseable {
     if (pending != null) {
       freeze(pending);
     }
+    // Throws if the store can't be read now.
     source.readableView();
     return flusher.hurry();
   }

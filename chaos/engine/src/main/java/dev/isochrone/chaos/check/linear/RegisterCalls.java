@@ -18,12 +18,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Converts the operations of one key to calls of a {@link Register}.
+ * Converts the operations of one key to calls of a {@link Register}, the model against which
+ * linearizability is checked. The model works with numbers, so each distinct value gets one, and so
+ * does each version, in ascending order.
  *
  * <p>A write without an answer has a version, too, and reads may show it. It is the version that
- * reads return with the write's value and that no answer contains. If several such writes or
- * versions have the same value, the version can't be determined. If no read returns such a version,
- * no client observed it.
+ * reads return with the write's value and that no answer to a write contains. If several such
+ * writes or versions have the same value, the version can't be determined, and is {@code
+ * Register.ANY}. If no read returns such a version, no client observed it, and it is {@code
+ * Register.UNOBSERVED}.
  */
 final class RegisterCalls {
   /**
@@ -34,7 +37,12 @@ final class RegisterCalls {
 
   private final Set<Level> levels;
   private final Map<Optional<String>, Integer> valueNumbers = new HashMap<>();
+  /**
+   * By value, the number of writes whose answers have given no version. An empty value is a
+   * deletion.
+   */
   private final Map<Optional<String>, Integer> unansweredWrites = new HashMap<>();
+  /** By value, the versions that reads have returned, and that no answer to a write contains. */
   private final Map<Optional<String>, NavigableSet<ObservedVersion>> versionsOfUnanswered =
       new HashMap<>();
   private final NavigableSet<ObservedVersion> knownVersions = new TreeSet<>();

@@ -39,7 +39,11 @@ final class Search<S, C> {
     TOO_MANY
   }
 
-  /** A state with the calls that may come next; those from {@code next} on have not been tried. */
+  /**
+   * A state with the calls that may come next, as indexes of {@code calls}; those from {@code next}
+   * on have not been tried. {@code placed} is the length of the order in this state, to which a
+   * dead end goes back.
+   */
   private static final class Frame<S> {
     final S state;
     final int[] candidates;
@@ -57,6 +61,10 @@ final class Search<S, C> {
   private final List<Call<C>> calls;
   private final int configurationsMax;
   private final ForcedCalls<S> forcedCalls;
+  /**
+   * For each call's number, its index in {@code calls}, or {@code ABSENT}. {@code ForcedCalls}
+   * names calls by their numbers, and this search may have only a subset of them.
+   */
   private final int[] indexOfNumber;
   private final CallTimeline timeline;
   private final Set<Configuration<S>> configurations = new HashSet<>();

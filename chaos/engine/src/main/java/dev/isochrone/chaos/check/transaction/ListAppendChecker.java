@@ -130,6 +130,9 @@ public final class ListAppendChecker {
    * Checks the part of a read that other transactions have appended. It must be a prefix of the
    * final list. The reader then comes after the writer of the last element that it saw, and before
    * the writer of the first element that it missed.
+   *
+   * <p>A transaction that reads the newest versions has no snapshot. It gets its place in that
+   * order only if it has committed, which confirms that its locks have held.
    */
   private void checkRead(ListTransaction reader, String key, List<Long> seen) {
     checkElements(key, seen, reader);

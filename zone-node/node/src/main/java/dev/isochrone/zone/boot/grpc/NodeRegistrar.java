@@ -24,9 +24,10 @@ public record NodeRegistrar(ControllerClient controllers) {
    * @param node has an endpoint for Raft
    * @param instanceId the id of its data directory, 32 hexadecimal digits
    * @param cluster the cluster that the data directory is bound to, if any
-   * @param logs where the logs in the data directory end, by partition; empty if unknown
-   * @param isNewDisk whether the data directory may get another id, because no node ever ran with
-   *     it
+   * @param logs where the logs in the data directory end, by partition, so that the controllers can
+   * recognize older disks; empty if unknown
+   * @param isNewDisk whether no node ever ran with the data directory. Only then may the
+   * controllers give the node another node id than it requests
    */
   public record Report(
       Region region,
@@ -36,7 +37,7 @@ public record NodeRegistrar(ControllerClient controllers) {
       Optional<SortedMap<Integer, LogPosition>> logs,
       boolean isNewDisk) {
 
-    /** A report without logs, of a data directory that keeps its id. */
+    /** A report without logs, for a node that must keep its node id. */
     public Report(Region region, NodeEntry node, String instanceId, Optional<ClusterId> cluster) {
       this(region, node, instanceId, cluster, Optional.empty(), /* isNewDisk= */ false);
     }
@@ -51,7 +52,8 @@ public record NodeRegistrar(ControllerClient controllers) {
    * A registered data directory.
    *
    * @param cluster the cluster that it now belongs to
-   * @param node its id, which is not the requested one if that belongs to another data directory
+   * @param node its node id, which is not the requested one if that belongs to another data
+   * directory
    * @param formatLevel that of the cluster, or {@link FormatLevel#UNKNOWN}
    */
   public record Registration(int formatLevel, ClusterId cluster, NodeId node) {}

@@ -34,6 +34,13 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     this.node = node;
   }
 
+  /**
+   * Reports a loss unless the directory has it already, and returns whether the partition may go
+   * on. Never blocks.
+   *
+   * @param before the lost writes are from before this time
+   * @param state the partition's applied state
+   */
   @Override
   public boolean report(HlcTimestamp before, PartitionMetadata state) {
     Directory directory = node.directory().get();

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Buffered writes to one table, packed into a few arrays to save memory. {@link WriteBuffer} keeps
- * them in this form until a statement reads the table. Not thread-safe.
+ * Buffered writes of a transaction to one index, packed into a few arrays to save memory. {@link
+ * WriteBuffer} keeps them in this form until it needs single writes, for example because a
+ * statement reads the index. The buffer numbers all writes of the transaction in their order, so
+ * that it can roll back to a savepoint. Not thread-safe.
  */
 final class PackedWrites {
   private final SortBuffer writes = new SortBuffer();
   private final List<BufferedWrite.Target> targets = new ArrayList<>();
+  /** The number of each write, in the order of {@code add}, as {@code targets} is. */
   private long[] numbers = new long[1];
   private long bytes;
 
@@ -36,7 +39,10 @@ final class PackedWrites {
     return bytes;
   }
 
-  /** Whether a write has this number or a higher one. */
+  /**
+   * Whether a write has this number or a higher one, so that a rollback to the number concerns
+   * these writes.
+   */
   boolean reaches(long number) {
     return numbers[size() - 1] >= number;
   }

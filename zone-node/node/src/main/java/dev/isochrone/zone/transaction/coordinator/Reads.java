@@ -48,13 +48,15 @@ import java.util.stream.Stream;
 
 /**
  * The reads at one snapshot of a transaction: this class sends them, and remembers what they found,
- * so that the commit can validate it. At READ COMMITTED, each view has further {@code Reads} of its
- * own. Not thread-safe.
+ * so that the commit can validate it. At READ COMMITTED, a transaction has several snapshots,
+ * called <b>views</b>, and each has further {@code Reads} of its own. Not thread-safe.
  *
  * <p>All reads show the rows at one time, the <b>snapshot</b>. It comes from the leaders, and
- * trusts no clock: on first use, each partition names a time that covers its acknowledged writes,
- * and is read at that time or later. Asking for such times before a read is a <b>survey</b>. The
- * first read without a lock <b>fixes</b> the snapshot.
+ * trusts no clock: on first use, each partition names its <b>first time</b>, which covers its
+ * acknowledged writes, and is read at that time or later. Asking for such times before a read is a
+ * <b>survey</b>. The first read without a lock <b>fixes</b> the snapshot. Each reply has two times:
+ * {@code at}, as of which the leader has read, and {@code since}, from which on the rows were as it
+ * found them.
  *
  * <p>If a later read finds a version above the snapshot, the snapshot moves forward. For example, a
  * transaction reads Ann's row at time 10, and then finds that Bob's row, in another partition, was
@@ -80,6 +82,10 @@ final class Reads {
 
   private final Calls calls;
   private final RoundTrips trips;
+  /**
+   * The regions in which the transaction has read. The commit needs them, so that no failover keeps
+   * its writes but reverts what it has read.
+   */
   private final ReadSources sources;
 
   /** The version of each row that was read; empty if the row was never written. */
@@ -259,6 +265,9 @@ final class Reads {
     isLeased = calls.isOn(FormatFeature.LEASED_SNAPSHOTS);
   }
 
+  /**
+   * Lets reads return these refusals at once, instead of trying again, even if they are transient.
+   */
   void giveUpOn(Predicate<Refusal> test) {
     isFinal = test;
   }
@@ -444,8 +453,10 @@ final class Reads {
   }
 
   /**
-   * Notes the ranges that a fragment has read. A reply without digests can't be checked again, so
-   * it counts as more rows than the limit allows.
+   * Notes the ranges that a fragment has read, which is a part of a query that has run at a
+   * partition. Each range comes with a digest, a checksum of its rows, by which it can be checked
+   * again. A reply without digests can't be checked again, so it counts as more rows than the limit
+   * allows.
    */
   Step<?> remember(Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
     timesOf(region).add(reply.confirmed(), reply.at());

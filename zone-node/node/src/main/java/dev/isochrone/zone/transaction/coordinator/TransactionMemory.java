@@ -40,7 +40,12 @@ final class TransactionMemory {
     return open.newShare();
   }
 
-  /** Runs one attempt to commit, which has all writes on the heap, or refuses it for now. */
+  /**
+   * Runs one attempt to commit, or refuses it for now if the budget of commits lacks room. An
+   * attempt holds all payloads on the heap, including those that the write buffer has spilled to
+   * its file. So it reserves memory for them, and for each row that it writes or has read, until it
+   * ends.
+   */
   <T> Step<T> committing(Reads reads, WriteBuffer writes, Step.Start<T> attempt) {
     long rows = Math.max(writes.size(), reads.rows().size() + reads.needed().size());
     SharedMemory.Share share = committing.newShare();

@@ -31,8 +31,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads the former versions of rows for one page of an erasure. It keeps only some fields, because
- * rows can be large. Blocks on the disk; not thread-safe.
+ * Reads the former versions of rows from a replica's history, for one page of an erasure. It keeps
+ * only the requested fields of each version, because rows can be large. Blocks on the disk; not
+ * thread-safe.
  */
 public final class FormerVersions {
   /** These bound {@link #all}, for one row and for all rows. */
@@ -84,7 +85,10 @@ public final class FormerVersions {
     this.fields = fields;
   }
 
-  /** The last versions of each deleted row. They count as complete if the very last is there. */
+  /**
+   * The last versions of each deleted row, at most {@code versionsMax} of them. They count as
+   * complete if history still has the very last one, which the deletion has replaced.
+   */
   Map<StoredKey, OfRow> last(Set<StoredKey> keys, int versionsMax) throws RefusedException {
     Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> found = new HashMap<>();
     replica
@@ -133,7 +137,10 @@ public final class FormerVersions {
     return rows;
   }
 
-  /** No reader sees a change that a table has stored before this time. */
+  /**
+   * The start of the table's window of history, or the time of its load if that is later. No reader
+   * sees a change that the table has stored before this time.
+   */
   public static HlcTimestamp windowStart(TableSpec table, HlcTimestamp now) {
     long millis = Math.max(0, now.millis() - table.attributes().history().toMillis());
     return new Visibility(table)
@@ -161,6 +168,7 @@ public final class FormerVersions {
     }
   }
 
+  /** The wanted fields of a version, encoded; empty if the version has no document. */
   private Outcome<Optional<Bytes>> fieldsOf(StoredKey key, Bytes record) {
     try {
       Document whole = sealer.document(key, RecordCodec.decode(key, record)).orElse(null);

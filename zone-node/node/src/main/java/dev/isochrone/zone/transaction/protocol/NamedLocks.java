@@ -6,20 +6,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What transactions must know of SQL's table and advisory locks. If a table lock is granted without
- * the consent of a silent node, a <b>fence</b> refuses that node's writes to the table.
- * Thread-safe; never blocks.
+ * What transactions must know of SQL's table and advisory locks. A table lock does not wait for a
+ * silent node for good. That node may then go on writing the table, unaware of the lock. So the
+ * lock leaves a <b>fence</b>, a note by which the leaders of partitions refuse that node's writes
+ * to the table. Thread-safe; never blocks.
  */
 public interface NamedLocks {
   /** For a node without SQL. */
   NamedLocks NONE = new NamedLocks() {};
 
-  /** The open transactions of a connection that owns locks under this id. */
+  /**
+   * The open transactions of the connection that owns table or advisory locks under this id; empty
+   * if this node knows no such owner. An owner counts as waiting for its own transactions.
+   */
   default Optional<List<TransactionId>> transactionsOf(TransactionId owner) {
     return Optional.empty();
   }
 
-  /** Whether a transaction has run beside a lock on this table that its gateway did not know. */
+  /**
+   * Whether a fence refuses this transaction's writes to the table, because the transaction has run
+   * during a lock that its gateway did not know.
+   */
   default boolean isFenced(TransactionId writer, int tableId) {
     return false;
   }

@@ -192,7 +192,11 @@ public final class SessionTable {
     }
   }
 
-  /** Whether {@link #check} would find a new write. Changes nothing. */
+  /**
+   * Whether {@link #check} would find a new write. Changes nothing. A write to several partitions
+   * of one log is validated first and applied afterwards, so it uses this method and {@code
+   * recordAdmitted}.
+   */
   public boolean isFresh(SessionSequence write, HlcTimestamp at) {
     Session session = live.get(write.session());
     return resultCount < bounds.resultsMax()
@@ -217,7 +221,11 @@ public final class SessionTable {
     }
   }
 
-  /** Drops all results. Their sequences are refused from now on, like those that were confirmed. */
+  /**
+   * Drops all results. Their sequences are refused from now on, like those that were confirmed. A
+   * region that was failed over needs that: its heir may lack these writes, so a repeated one must
+   * not be acknowledged from the cache.
+   */
   public void forgetResults() {
     for (Session session : live.values()) {
       if (!session.results.isEmpty()) {
@@ -229,7 +237,10 @@ public final class SessionTable {
     }
   }
 
-  /** Continues a session of the partition's parent, as if the entry with this time had used it. */
+  /**
+   * Continues a session of another partition, such as this one's parent in a split, as if the entry
+   * with this time had used it.
+   */
   public void adopt(SessionRecord record, HlcTimestamp at) {
     Session session =
         new Session(
@@ -334,8 +345,8 @@ public final class SessionTable {
   }
 
   /**
-   * The {@link SessionDigest} of all live sessions, as of the last completed entry. Equal on all
-   * replicas at the same log position.
+   * A checksum ({@link SessionDigest}) of all live sessions, as of the last completed entry. Equal
+   * on all replicas at the same log position.
    */
   public long digest() {
     return digest;

@@ -20,18 +20,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Corrects late writes that a third region has applied, and that this heir never got. Given that
- * region's copies of inherited rows, it finds those that are newer than the heir's own rows. For
- * each, the heir writes its own row again, so that it wins in all regions, and keeps the late write
- * as a conflict record. Blocks on the disk.
+ * Corrects late writes that a third region has applied, and that this heir never got. For example,
+ * eu-west fails, and its last write of a row has reached ap-south but not the heir us-east. The two
+ * regions would then disagree on that row.
+ *
+ * <p>Given the third region's copies of inherited rows, this class finds those that are newer than
+ * the heir's own rows. For each, the heir writes its own row again, so that it wins in all regions,
+ * and keeps the late write as a conflict record. Blocks on the disk.
  *
  * @param failed the region whose writes may be late
+ * @param heir tells which rows this replica of the heir may serve
  */
 public record Corrections(Region failed, Ownership heir, PartitionStore store) {
 
   /**
-   * The command that rewrites the first of these rows, and records their late writes; empty if none
-   * is left. Refuses a row that the heir does not serve yet, because its value is not final.
+   * The command that rewrites the rows of the first late writes among these copies, as many as fit
+   * into one command, and records those writes; empty if none is left. Refuses a row that the heir
+   * does not serve yet, because its value is not final.
    */
   public Outcome<Optional<TransactionCommand.Revert>> next(List<KeyedRow> copies) {
     List<Rewrite> rewrites = new ArrayList<>();
@@ -68,7 +73,10 @@ public record Corrections(Region failed, Ownership heir, PartitionStore store) {
             : Optional.of(new TransactionCommand.Revert(rewrites, late)));
   }
 
-  /** Whether the row is at home here, and the failed region wrote this version before losing it. */
+  /**
+   * Whether the row is at home here, and the failed region wrote this version before it lost the
+   * row in a failover, as opposed to a planned move.
+   */
   private boolean isInherited(Home home, Version version) {
     int lostAt = home.former().getOrDefault(failed, 0);
     return home.region().equals(heir.region())

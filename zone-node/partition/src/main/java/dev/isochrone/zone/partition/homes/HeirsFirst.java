@@ -22,9 +22,9 @@ import java.util.Optional;
  */
 public record HeirsFirst(Region region, Directory directory, PartitionMetadata log) {
   /**
-   * Says why the peer can't get these changes yet; empty if it can. If the peer is the heir of a
-   * change that it lacks, the changes wait for no other heir, or two heirs could wait for each
-   * other.
+   * Says why the peer can't get these changes yet; empty if it can. They wait while an heir of
+   * their rows has not acknowledged them. But if the peer is itself the heir of a change that it
+   * lacks, the changes wait for no other heir, or two heirs could wait for each other.
    */
   public Optional<String> findWait(Origin peer, List<Change> changes) {
     if (!isFailedOver(region)) {

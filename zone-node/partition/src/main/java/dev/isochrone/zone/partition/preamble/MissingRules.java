@@ -15,9 +15,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the routing rules of tables that a partition's log lacks, compared with the directory. It
- * compares only the tables that differed at its last call, or have changed since on either side.
- * Thread-safe.
+ * Finds the routing rules of tables that a partition's log lacks, compared with the directory.
+ * Apply can't read the directory, so the leader brings a <b>rule</b> for each table into the log,
+ * which says how its rows are routed and its writes are merged.
+ *
+ * <p>It compares only the tables that differed at its last call, or have changed since on either
+ * side. Thread-safe.
  */
 public final class MissingRules {
   private static final Summary<ActiveRule, SharedMap<Integer, ActiveRule>> BY_TABLE =
@@ -28,6 +31,12 @@ public final class MissingRules {
   private Collection<ActiveRule> lastPlanned = List.of();
   private Collection<ActiveRule> lastLogged = List.of();
 
+  /**
+   * Returns the commands that bring the log's rules up to date.
+   *
+   * @param preamble has the rules that follow from the directory, the "planned" ones
+   * @param ofLog the rules that the log has applied, by table id
+   */
   synchronized List<Command> find(LogPreamble preamble, Map<Integer, ActiveRule> ofLog) {
     Delta.between(lastPlanned, preamble.rules())
         .both()

@@ -11,8 +11,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Owns a partition's identity and the routing rules of its tables. Only the apply thread may use
- * it.
+ * Applies the commands that a partition's log must contain before its first write, its
+ * <b>preamble</b>, and owns the resulting state. That is the partition's identity (its id and
+ * slots), and a <b>rule</b> for each table, which says how its rows are routed and its writes are
+ * merged. Apply can't read the directory, so both come through the log. Duplicates and outdated
+ * rules are ignored. Only the apply thread may use it.
  */
 public final class PreambleHandler {
 

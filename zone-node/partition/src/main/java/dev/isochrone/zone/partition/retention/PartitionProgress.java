@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a partition has received and may still send, at one log position. It is the partition's
- * answer to a {@link Survey}.
+ * What a partition has received and may still send, at one log position. A tombstone may only be
+ * removed once no region needs it any more. So a leader that wants to remove some asks the other
+ * regions how far they have come ({@link Survey}), and this is one partition's answer.
  *
  * @param regions all regions that the partition's log knows, with its own and without removed ones
  * @param complete the partition has all versions of these regions up to this time, or newer
  * versions of the same rows
- * @param offset what links add to the sequences of its outbox; grows when changes are sent again
+ * @param offset what links add to the sequences of its outbox. It is 0 until the partition has lost
+ * changes, for example on older disks, and grows when changes are then sent again under new numbers
  * @param written the last sequence of its outbox
  * @param trimmed the outbox no longer has the changes up to this sequence
  */

@@ -24,13 +24,18 @@ import org.jspecify.annotations.Nullable;
  * and home, ascending by key. They stay encoded until they are applied, so the garbage collector
  * has only one array to copy while a block waits.
  *
+ * @param routedBy the versions of the directory by which the sender found the rows' home
+ * @param rows for each row its key and then its document, each preceded by its length
  * @param deflated the same rows compressed, for calls and logs; empty if calls and logs get them
  * plain. The JDK's compression needs no library that a replica could fail to load
  */
 public record RowBlock(
     Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenBy, Bytes rows, Bytes deflated)
     implements Iterable<Mutation> {
-  /** Precedes deflated rows. Plain ones begin with the length of a key. */
+  /**
+   * The byte that precedes deflated rows. Plain rows begin with the length of a key, which is never
+   * 0.
+   */
   private static final int DEFLATED = 0;
 
   /**
@@ -63,7 +68,10 @@ public record RowBlock(
     return new RowBlock(routedBy, writtenBy, out.toBytes(), Bytes.EMPTY);
   }
 
-  /** The same block, compressed if that saves half. It needs {@code COMPRESSED_BLOCKS}. */
+  /**
+   * The same block, compressed if that saves half. Call it only if the cluster's format level has
+   * the feature {@code COMPRESSED_BLOCKS}.
+   */
   public RowBlock compressed() {
     Deflater deflater = new Deflater(Deflater.BEST_SPEED, /* nowrap= */ true);
     try {

@@ -33,9 +33,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a partition has in memory of the transactions in two-phase commit: their prepares, verdicts,
- * intents and promises, which {@link TransactionCommand} defines. Only the apply thread changes
- * them; any thread may read.
+ * What a partition has in memory of the transactions in two-phase commit. Only the apply thread
+ * changes it; any thread may read. There are four kinds of record, each made by a {@link
+ * TransactionCommand}:
+ *
+ * <ul>
+ * <li>A <b>prepare</b> has a transaction's writes and checks for this partition, and locks their
+ * rows until the transaction is decided. A <b>hold</b> is a prepare without writes, by which DDL
+ * locks a whole table.
+ * <li>A <b>verdict</b> records that a transaction has committed. The <b>primary</b>, the
+ * participant that commits first, keeps it. So does the <b>deputy</b>, a participant in another
+ * region, if the transaction spans regions.
+ * <li>An <b>intent</b> is a standby's copy of the writes in another region, from which it can
+ * complete them after a failover.
+ * <li>A <b>promise</b> says that the primary or deputy asks the global directory to decide the
+ * transaction, because the other one is silent.
+ * </ul>
  *
  * <p>It also indexes the locks of the prepares: exclusive on written rows, shared on checked rows
  * and ranges.
@@ -59,6 +72,10 @@ public final class OpenTransactions {
 
   /** A commit, with the time of its command. */
   public record Verdict(TransactionCommand.Commit command, HlcTimestamp at) {
+    /**
+     * The commit time, which is that of the primary's command. The deputy's command carries it in
+     * {@code after}.
+     */
     public HlcTimestamp committedAt() {
       return command.isForDeputy() ? command.after() : at;
     }
@@ -91,11 +108,15 @@ public final class OpenTransactions {
   private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final WriteLocks writers = new WriteLocks();
+  /**
+   * The prepares by their times, for scans in the order of primary keys, whose ranges have no slot.
+   */
   private final Map<HlcTimestamp, Tuples> tuples = new ConcurrentSkipListMap<>();
   /** The prepares that check each row, and so exclude all writes of it. */
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
   /**
    * The prepares with a {@code KEY_CHECK} of each row, which exclude only the removal of its key.
+   * For example, the insert of a child checks its parent like this.
    */
   private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
@@ -107,6 +128,7 @@ public final class OpenTransactions {
 
   @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
 
+  /** The time of the last command that has decided a transaction here. */
   private volatile HlcTimestamp lastDecision = HlcTimestamp.MIN;
 
   private final RowEvents events = new RowEvents();
@@ -188,8 +210,9 @@ public final class OpenTransactions {
 
   /**
    * Whether these prepares are decided, and snapshots of the store have the rows of all decisions.
+   * A snapshot has the rows of a log entry only once all of that entry is applied.
    *
-   * @param applied the time of the last entry that has ended
+   * @param applied the time of the last log entry that is completely applied
    */
   public boolean areDecided(List<Prepared> prepares, HlcTimestamp applied) {
     return prepares.stream().noneMatch(prepared -> byTime.containsKey(prepared.at()))
@@ -326,10 +349,12 @@ public final class OpenTransactions {
     promises.put(promise.id(), promise);
   }
 
+  /** Removes the transaction's promise. */
   void release(TransactionId id) {
     promises.remove(id);
   }
 
+  /** Removes the transaction's verdict and intents. */
   void forget(TransactionId id) {
     verdicts.remove(id);
     intents.remove(id);

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive locks that prepares have on the rows which they write. Only the apply thread
- * changes them; any thread may read.
+ * The exclusive locks that prepares have on the rows which they write. A prepare is the first phase
+ * of a transaction's commit in this partition, and holds its locks until the decision. Only the
+ * apply thread changes them; any thread may read.
  *
  * <p>Each lock is an entry in a sorted map. To save entries, the sorted writes of a large prepare
  * are a single one, a <b>block</b>, unless their range overlaps that of another block.

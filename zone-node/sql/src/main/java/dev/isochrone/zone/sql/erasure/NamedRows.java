@@ -22,13 +22,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows with which an erasure begins.
+ * The rows with which an erasure begins. In a table with a locality, a row's stored key begins with
+ * its home, and the row can move to another home. So rows are named by their {@link #identity}, the
+ * stored key without the home.
  *
- * @param prefix of their {@link #identity}; empty if they must be searched for
- * @param filter reads only the stored key and the primary key
+ * @param prefix of their identities; empty if they must be searched for in the whole table
+ * @param filter whether a row is one of them; reads only the stored key and the primary key
  */
 public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable Object[]> filter) {
-  /** The rows with a stored prefix. With a locality, it matches in each home of this domain. */
+  /**
+   * The rows with a prefix of the stored key. With a locality, the home in that prefix is only
+   * checked: the rest matches in each home of this residency domain.
+   */
   public static NamedRows ofPrefix(Table table, Key stored) {
     if (table.locality().isPresent() && stored.parts().size() == 1) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(

@@ -56,8 +56,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs erasures for callers of SQL and gRPC. It checks all grants first. It then deletes with the
- * node's rights, so that the audit log gets no keys. Thread-safe.
+ * Runs erasures for callers of SQL and gRPC. An erasure deletes rows and hides their past, and
+ * <b>cascades</b> to all that depends on them. Its {@link Reach} is the tables and views that it
+ * can change, found by following the foreign keys from the table of the named rows.
+ *
+ * <p>It checks the caller's grants on all these tables first. It then deletes with the node's
+ * rights, so that the audit log gets no keys. Thread-safe.
  */
 final class NodeErasures implements AutoCloseable {
   private static final int THREADS_MAX = 16;
@@ -142,6 +146,7 @@ final class NodeErasures implements AutoCloseable {
     return answer.build();
   }
 
+  /** The erasures of one caller: a session of SQL with its process id, or a call of gRPC with 0. */
   private final class OfCaller implements StoreErasures {
     private final Caller caller;
     private final int pid;
@@ -202,6 +207,9 @@ final class NodeErasures implements AutoCloseable {
             try {
               attempt.accept(cascade.reach());
             } catch (SqlException e) {
+              // If a constraint in a table of another owner may have kept the erasure from
+              // detaching a child row, try again, and erase such children instead. That needs
+              // further grants.
               attempt.accept(cascade.reach().widenAfter(e).orElseThrow(() -> e));
             }
           });

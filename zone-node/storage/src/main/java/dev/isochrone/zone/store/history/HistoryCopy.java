@@ -9,8 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a {@link Gap} with the history of another replica. Apply goes on meanwhile. A copy may be
- * given up at any point, because an entry that is there twice does no harm. Used by one thread.
+ * Closes a {@link Gap} in a replica's history by copying, page by page, from another replica. A gap
+ * is a period for which the replica lacks old versions, because it got its rows without them: with
+ * another replica's whole state, or in a split or merge.
+ *
+ * <p>The replica goes on applying its log meanwhile. A copy may be given up at any point, because
+ * an entry that is there twice does no harm. Used by one thread.
  */
 public final class HistoryCopy {
   /** The history of the other replica. */
@@ -23,8 +27,13 @@ public final class HistoryCopy {
   private final HistoryLog log;
   private final Gap gap;
   private final Source source;
+  /**
+   * By table id, the highest floor that the source has reported. The source lacks the history
+   * before its floor, so the copy lacks it too.
+   */
   private final Map<Integer, HlcTimestamp> floors = new HashMap<>();
   private HistoryPage.Start next = HistoryPage.Start.FIRST;
+  /** The file of history that took the last block, and takes the next one if it has room. */
   private @Nullable Segment written;
   private long copied;
 
@@ -58,7 +67,8 @@ public final class HistoryCopy {
   }
 
   /**
-   * Replaces each segment by a copy under the primary key. Nothing else may use the history.
+   * Encrypts the history anew: replaces each segment (a file of history) by a copy that is
+   * encrypted with the region's current encryption key. Nothing else may use the history.
    *
    * @throws IOException if an old file remains
    */

@@ -17,9 +17,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Writes and reads the segment files of a replica. Thread-safe, but each segment has one writer.
- * Reads throw {@link DamagedException}, or {@link UncheckedIOException} for a failure that may
- * pass.
+ * Writes and reads the <b>segments</b> of a replica, the files of its history. A segment consists
+ * of blocks, whose entries are old versions of one table's rows. After a split, two partitions
+ * share a segment's file, and each <b>hides</b> the other's rows.
+ *
+ * <p>Thread-safe, but each segment has one writer. Reads throw {@link DamagedException}, or {@link
+ * UncheckedIOException} for a failure that may pass.
  */
 final class Segments {
   /** A segment has lost entries, or was deleted after the reader had chosen it. */

@@ -73,9 +73,10 @@ public interface KvEngine extends AutoCloseable {
   }
 
   /**
-   * Writes a batch and rows. The same transaction removes all rows and conflict records of the
-   * cleared tables, including those that it would write, and of the batch's dropped slots. No later
-   * batch may change the cleared tables.
+   * Writes a batch and rows, and removes whole tables and slots in the same transaction. It removes
+   * all rows and conflict records of the {@code clearedTables}, which were dropped, including those
+   * that it would write. It also removes those in the batch's dropped slots, which a split has
+   * given away. No later batch may change the cleared tables.
    */
   default void write(
       KvBatch batch, Iterable<RowUpdate> rows, Set<Integer> clearedTables, Runnable step) {
@@ -103,8 +104,8 @@ public interface KvEngine extends AutoCloseable {
   }
 
   /**
-   * Writes the first batch of an empty engine, together with the rows and conflict records that
-   * another engine of the same kind has in some slots.
+   * Fills the empty engine of a split's child: writes its first batch, together with the rows and
+   * conflict records that the parent, an engine of the same kind, has in some slots.
    */
   default void inherit(KvEngine parent, SlotSet slots, KvBatch batch) {
     try (KvSnapshot stored = parent.snapshot()) {
@@ -149,6 +150,7 @@ public interface KvEngine extends AutoCloseable {
   /** Describes the runs. Thread-safe. */
   default RunStatus runStatus() {
     long bytes = storedBytes();
+    // Without runs, all content counts as not yet converted into runs.
     return new RunStatus(Math.max(1, bytes), bytes, 0, OptionalLong.empty(), Optional.empty());
   }
 

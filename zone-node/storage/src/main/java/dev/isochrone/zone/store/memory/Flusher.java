@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes frozen memtables to the engine, oldest first, one batch each, and then removes them from
- * the view. Its thread calls {@link #flushNext}, and lets the engine merge in between. A simulation
- * starts no thread: the owner makes all calls from one thread, and instead of waiting for a flush,
- * a caller performs it.
+ * the <b>view</b>. The view is the store's current memtables: the active one, which takes changes,
+ * and the frozen ones, which wait for their flush. The flusher's thread calls {@link #flushNext},
+ * and lets the engine merge its runs in between. A simulation starts no thread: the owner makes all
+ * calls from one thread, and instead of waiting for a flush, a caller performs it.
  *
- * <p>The view changes only here and only under the lock: the apply thread replaces it on rotation
- * and install, and {@link #flushNext} removes the flushed memtable. Reading it needs no lock.
+ * <p>Flushes and merges rest between small steps, so that they leave the processor to requests,
+ * unless something waits for them.
+ *
+ * <p>The view changes only here and only under the lock: the apply thread replaces it when it
+ * freezes a memtable ({@code rotate}) or installs other content ({@code suspend}, {@code resume}),
+ * and {@link #flushNext} removes the flushed memtable. Reading it needs no lock.
  */
 public final class Flusher {
   /** Whether the flusher still writes everything when it stops. */
@@ -95,8 +100,14 @@ public final class Flusher {
   private volatile @Nullable Throwable failure;
   private long idleRounds; // In a row. Only the thread uses it.
 
+  /**
+   * Whether a flush or the engine's own work is running. {@code suspend} waits until it is false.
+   */
   @GuardedBy("this") private boolean writing;
 
+  /**
+   * Whether {@code hurry} was called, so that flushes don't rest until no frozen memtable is left.
+   */
   @GuardedBy("this") private boolean isAwaited;
 
   @GuardedBy("this") private @Nullable StopMode stopMode;

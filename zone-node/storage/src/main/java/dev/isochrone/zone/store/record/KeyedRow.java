@@ -15,7 +15,11 @@ import dev.isochrone.zone.store.kv.StoreException;
 
 /** A row with its key. */
 public record KeyedRow(StoredKey key, StoredRow row) {
-  /** Neither copies nor verifies the records. A deletion becomes a removed row. */
+  /**
+   * Creates rows directly from a block of a run, without copying or verifying their records. A run
+   * stores a deletion as an empty value. That becomes a "removed" row with a dummy version, which
+   * stands for the absence of the row.
+   */
   public static final RowReader<KeyedRow> IN_PLACE =
       new RowReader<>() {
         private final StoredRow removed =

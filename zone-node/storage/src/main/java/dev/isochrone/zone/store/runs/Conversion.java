@@ -14,8 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Copies the rows and conflict records of an earlier release from Xodus into runs, while the store
- * serves. Each step is one commit, so a restart continues where the last one ended.
+ * Copies the rows and conflict records of an earlier release from Xodus, the embedded database that
+ * stored them, into runs, while the store serves. It copies in the order of keys. The store's
+ * <b>list</b> of runs ({@link RunList}) notes the key at which the copy continues. Each step is one
+ * commit, so a restart continues where the last one ended.
+ *
+ * <p>At the end, a <b>scrub</b> reads all runs, and compares the sum of their checksums with the
+ * <b>digest</b>, the sum that the partition expects.
  *
  * <pre>
  *   state        list         reads   writes   left by
@@ -40,7 +45,11 @@ final class Conversion {
     return list.unconverted().equals(Optional.of(RunKeys.END));
   }
 
-  /** The room for the rest of the copy. Tuple entries and replaced rows can add half its size. */
+  /**
+   * The room on the disk that the rest of the copy needs. The runs can be half as large again as
+   * the former store: they have a small second entry for each row, which orders it by primary key,
+   * and they contain replaced rows.
+   */
   static long bytesNeeded(KvEngine records, RunList list) {
     long former = records.storedBytes();
     return Math.max(former * 3 / 2 - list.bytes(), former / 8);
@@ -57,7 +66,11 @@ final class Conversion {
     return editor.add(list, RunKeys.entriesOf(copied)).withUnconverted(rest);
   }
 
-  /** Adds entries to a list, and returns the key at which it has stopped. */
+  /**
+   * Adds about one file's worth of entries from this key on to {@code copied}, and returns the key
+   * at which it has stopped. A key of the runs is one byte for the column family, followed by the
+   * key in Xodus.
+   */
   private static Optional<Bytes> read(
       KvSnapshot snapshot, Bytes from, ListEditor editor, List<KvChange> copied) {
     long bytes = 0;

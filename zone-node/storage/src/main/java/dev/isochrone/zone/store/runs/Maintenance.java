@@ -20,17 +20,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does an engine's work that changes no content, one step at a time between flushes:
+ * Does the background work of a storage engine, which changes no content, one step at a time
+ * between flushes.
+ *
+ * <p>The engine keeps its rows in runs. Its keys are divided into ranges, and the runs of one range
+ * form a <b>stack</b>. The <b>list</b> ({@link RunList}) names all stacks, and each step commits a
+ * new list. Other data of the store, its {@code records}, is in the embedded database Xodus, where
+ * earlier releases kept the rows too. The list is <b>complete</b> once the runs have all rows. The
+ * work is:
  *
  * <ul>
- * <li>merges, which free the space of replaced entries, of dropped tables, and of the slots that a
- * split has given away;
- * <li>the {@link Scrub}, which reads all runs once a day and compares their sum with the digest;
- * <li>the {@link Conversion}, which moves the rows of an earlier release from Xodus into runs.
+ * <li>merges of runs, which free the space of replaced entries, of dropped ("cleared") tables, and
+ * of the slots that a split has given away;
+ * <li>the {@link Scrub}, a pass that reads all runs once a day and adds up the checksums of their
+ * entries. The sum must equal the <b>digest</b>, the sum that the partition expects;
+ * <li>the {@link Conversion}, which moves the rows of an earlier release from Xodus into runs, in
+ * the order of their keys.
  * </ul>
  *
  * <p>No content depends on this work, so the store goes on if the disk refuses it, and tries again
- * later. Only the engine's writer may call this class, except for {@link #status}.
+ * later. Only the engine's writer may call this class, except for {@link #status}. A parameter
+ * {@code step} is called after each small piece of work, and may block to slow the work down.
  */
 final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -41,17 +51,27 @@ final class Maintenance {
   private final RunFiles files;
   private final Commits commits;
   private final RunEngine.Config config;
+  /**
+   * Shared by the stores of the node. It reserves room for merges, paces scrubs, and gives one
+   * store at a time the turn to convert.
+   */
   private final MaintenanceBudget budget;
 
   private volatile Optional<Scrub> scrub;
+  /** Why work can't go on, such as a lack of room on the disk. For the status. */
   private volatile Optional<String> obstacle = Optional.empty();
+  /** When work last failed. No work is tried for {@code RETRY_AFTER} from then. */
   private OptionalLong failedMillis = OptionalLong.empty();
+  /** True until {@code emptyXodus} has made sure that no rows are left in Xodus. */
   private boolean mayHaveFormerEntries = true;
 
   /** When the last scrub ended, if it did not find the digest. */
   private volatile OptionalLong mismatchMillis = OptionalLong.empty();
 
-  /** What flushes have added ahead of the conversion since its last step. */
+  /**
+   * The bytes that flushes have added since the conversion's last step, at keys that the conversion
+   * has not reached yet.
+   */
   private long addedBytes;
 
   @FunctionalInterface
@@ -133,11 +153,15 @@ final class Maintenance {
     budget.endTurn(this);
   }
 
+  /** Does a merge that must precede the next flush, if there is one. Returns whether it did. */
   boolean mergeOverdue(Runnable step) {
     return attempt(editor -> merge(config.policy().overdue(commits.list()), editor), step);
   }
 
-  /** Does a merge, and a step of scrub or conversion, so that neither starves the other. */
+  /**
+   * Does a merge, and a step of scrub or conversion, so that neither starves the other. Returns
+   * whether it did any work.
+   */
   boolean next(Runnable step) {
     return attempt(
         editor -> {
@@ -174,6 +198,7 @@ final class Maintenance {
     }
   }
 
+  /** Gives up the failed step, and pauses all work for {@code RETRY_AFTER}. Returns false. */
   private boolean rest(Exception cause) {
     LOG.warn("{} could not rewrite or scrub its rows; trying again soon", files, cause);
     obstacle = Optional.of(String.valueOf(cause.getMessage()));

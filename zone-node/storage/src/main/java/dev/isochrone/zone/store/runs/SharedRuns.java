@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the parent and the child of a split use the same files of runs, through hard links. At first
  * each partition <b>filters</b> its runs: it hides the slots of the other partition. Later,
- * maintenance <b>trims</b> each stack, which removes the hidden entries and ends the filter.
+ * background work <b>trims</b> each stack (the runs of one range of keys), which removes the hidden
+ * entries and ends the filter.
  *
  * <pre>
  *   hidden entries of a stack   trimming
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class SharedRuns {
   private SharedRuns() {}
 
-  /** The list without some slots. Later runs may have them again, after a merge of partitions. */
+  /**
+   * The list with these slots hidden in all its present runs. Later runs may have the slots again,
+   * after a merge of partitions.
+   */
   static RunList hide(RunList list, SlotSet slots) {
     return slots.isEmpty()
         ? list
@@ -85,7 +89,8 @@ final class SharedRuns {
 
   /**
    * Scans a run without its hidden entries. Rows and conflict records are ordered by slot, so it
-   * seeks past the hidden ones. Tuple entries are not, so it has to read them all.
+   * seeks past the hidden ones. Tuple entries, the small second entries that order rows by primary
+   * key, are not, so it has to read them all.
    */
   static <T> Iterator<T> scan(Run run, Run.Walk<T> walk) {
     record Place(Block block, int position) {}

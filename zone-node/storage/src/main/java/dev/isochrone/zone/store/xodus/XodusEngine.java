@@ -31,11 +31,13 @@ import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
 
 /**
- * A {@link KvEngine} on one Xodus environment.
+ * A {@link KvEngine} on one environment (a database in one directory) of Xodus, an embedded
+ * key-value store. Xodus appends all changes to a log of files. Its <b>cleaner</b> is the garbage
+ * collector of that log: it copies the live data out of old files, and deletes them.
  *
  * <p>Each batch is one exclusive transaction followed by one sync. Two write transactions in one
- * environment always conflict, whatever their keys. The only other one is that of Xodus's cleaner,
- * and they take turns. Snapshots are read-only transactions and take no lock that a writer holds.
+ * environment always conflict, whatever their keys. The only other one is that of the cleaner, and
+ * they take turns. Snapshots are read-only transactions and take no lock that a writer holds.
  */
 public final class XodusEngine implements FileEngine {
   /**
@@ -50,6 +52,7 @@ public final class XodusEngine implements FileEngine {
 
   private final EnvironmentImpl environment;
   private final SpaceUsage usage;
+  /** Slows the cleaner down. It is told when this engine waits for the cleaner's transaction. */
   private final CleanerPace cleanerPace;
   private volatile Map<ColumnFamily, Store> stores;
 
@@ -291,8 +294,9 @@ public final class XodusEngine implements FileEngine {
   }
 
   /**
-   * Holds an exclusive transaction, which keeps the cleaner from writing. Files that the cleaner
-   * deletes meanwhile contain no live data.
+   * Lets the caller copy the files while they don't change. It holds an exclusive transaction,
+   * which keeps the cleaner from writing. Files that the cleaner deletes meanwhile contain no live
+   * data.
    */
   @Override
   public synchronized void withFrozenFiles(FilesCopy copier) throws IOException {
