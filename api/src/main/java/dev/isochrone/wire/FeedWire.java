@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 public final class FeedWire {
   private FeedWire() {}
 
-  /** Converts a request for packed rows. */
+  /**
+   * Converts a request. It asks for <b>packed</b> rows: keys and documents in Isochrone's own
+   * binary encoding, instead of protobuf's fields.
+   */
   public static ReadFeedRequest toProto(FeedRequest request) {
     FeedScope scope = request.scope();
     ReadFeedRequest.Builder proto =

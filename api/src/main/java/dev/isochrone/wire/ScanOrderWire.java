@@ -10,7 +10,11 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanRequest;
 import java.util.Optional;
 
-/** Converts the order of scans to and from protobuf. */
+/**
+ * Converts the order of scans to and from protobuf. A scan in the order of the primary key needs
+ * one node that merges the rows of several partitions. That node asks each partition for a
+ * <b>part</b>: one page of the table's keys in the partition's slots.
+ */
 public final class ScanOrderWire {
   private ScanOrderWire() {}
 

@@ -13,9 +13,12 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * The position of a scan or list that reads the domains of a table in the order of their names.
+ * The position of a scan or list that reads the residency domains of a table one after another, in
+ * the order of their names. The caller gets it as a token with each page, and passes it back for
+ * the next one.
  *
- * @param ruleVersion that of the table when the first page was read
+ * @param ruleVersion the version of the table's home rule when the first page was read. A
+ * relocation changes it
  * @param inner a node's token within that domain; empty at its beginning
  */
 record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {

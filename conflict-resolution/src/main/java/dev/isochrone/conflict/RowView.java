@@ -15,7 +15,8 @@ import java.util.Set;
  * another region in their order, so if it has seen a version and lacks it, it has a version that
  * replaces it.
  *
- * @param seen {@link dev.isochrone.model.row.SiblingSet#context} of the row
+ * @param seen the causal context of the whole row ({@code SiblingSet.context}): for each origin,
+ * the time up to which the region has seen that origin's versions of the row
  */
 public record RowView(Set<Stamp> versions, CausalContext seen) {
   public RowView {

@@ -1,10 +1,10 @@
 package dev.isochrone.consensus;
 
 /**
- * The services a group member needs from its node.
+ * What a member of a Raft group needs from the server on which it runs.
  *
- * @param peerTerms queries the terms of other members
- * @param transfer fetches a state from another member
+ * @param peerTerms asks other members for their current Raft terms
+ * @param transfer fetches the complete state of the state machine from another member
  * @param failureListener notified when the member stops after an unrecoverable error
  */
 public record GroupContext(

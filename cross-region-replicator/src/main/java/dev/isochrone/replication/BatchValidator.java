@@ -61,6 +61,8 @@ public record BatchValidator(ClockSkewGuard clock, Region self, Residency reside
       Change.Subject subject = change.subject();
       Origin origin = subject.version().origin();
       boolean isOfSender = origin.equals(batch.source().origin().origin());
+      // Only a copy, such as those that fill a new region, may carry a version that another region
+      // has written.
       if (!isOfSender && !change.kind().isCopy()) {
         return Optional.of(
             Refusal.of(

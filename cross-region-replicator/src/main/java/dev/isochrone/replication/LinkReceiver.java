@@ -14,7 +14,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The receiving end of one replication stream, as a pure state machine.
+ * The receiving end of one replication stream, as a pure state machine. The sender opens the stream
+ * with a <b>hello</b>, and the receiver answers with its cursor and its <b>credits</b>: the number
+ * of batches that may be unapplied at once. Each batch covers an interval of the sender's outbox
+ * sequences. A batch that begins beyond what was received leaves a <b>gap</b>, and the receiver
+ * asks the sender to <b>resume</b> from an earlier sequence.
  *
  * <pre>
  *   EXPECTING   valid hello                         -> RECEIVING
@@ -172,6 +176,7 @@ public final class LinkReceiver {
       refuse(refused.refusal());
     } else if (result.outcome() instanceof Outcome.Done<Inbox.Applied> at) {
       acknowledge(at.value());
+      // If the cursor has not reached the batch's end, apply has found a gap.
       if (at.value().cursor() < end && result.proposal() >= rewoundAt) {
         rewoundAt = proposals; // Later proposals found the same gap.
         received = at.value().cursor();

@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Holds one {@link OperationClient} per server and creates it on first use. They end when the
- * channels are closed. Thread-safe.
+ * Holds one {@link OperationClient} per server and creates it on first use. Such a client sends
+ * many small requests, the <b>operations</b>, to its server over one long-lived stream, and batches
+ * them into messages. The clients end when the channels are closed. Thread-safe.
  *
  * @param <Q> the message type of the stream to a server
  */

@@ -15,7 +15,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Parameters;
 
-/** A command that calls the chosen regions, one after another, and prints their keys. */
+/**
+ * A command that calls the chosen regions, one after another, and prints their encryption keys. The
+ * keys of a region are numbered from 1, and 0 stands for plaintext. The <b>primary</b> key is the
+ * one that encrypts new bytes. <b>Row keys</b> are something else: the keys of rows, which a disk
+ * can have readable or encrypted.
+ */
 abstract class RegionKeysCommand extends ClientCommand {
   private record Row(EncryptionStatus region, EncryptionStatus.Node node) {}
 

@@ -19,8 +19,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks puts and patches of a table with the policy {@code merge} against its columns, and turns
- * them into {@link Edit edits}. Refuses with {@code INVALID_DOCUMENT}.
+ * Checks puts and patches of a multi-master table with the policy {@code merge} against its
+ * columns, and turns them into {@link Edit edits}, their form in the log. Refuses with {@code
+ * INVALID_DOCUMENT}.
+ *
+ * <p>Such a table combines concurrent writes field by field. A field is a counter, a set, a maximum
+ * or a minimum. Any other field is <b>plain</b>: its last write wins. Counters, maxima and minima
+ * are called <b>running</b>, because each region keeps one running value of them.
+ *
+ * <p>A patch here is a request that assigns some fields, removes members from sets, and adds
+ * amounts or members. It is unrelated to the patch of a staged commit.
  */
 public record Edits(TableSpec table) {
   public Outcome<Edit> ofPut(Document document) {
@@ -39,7 +47,9 @@ public record Edits(TableSpec table) {
 
   /**
    * The edit for a patch. In a table of SQL, a patch may also add a value to a plain field. That
-   * sets the field's fallback, which shows only if the field has no other value.
+   * sets the field's <b>fallback</b>, which shows only if the field has no other value. Without
+   * fallbacks, an update that is concurrent with a deletion would leave a row with only the updated
+   * columns.
    */
   public Outcome<Edit> ofPatch(Patch patch) {
     return of(patch, /* replacesRow= */ false);

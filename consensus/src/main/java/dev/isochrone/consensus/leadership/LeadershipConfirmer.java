@@ -11,9 +11,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Confirms with a majority that this member still leads. This is the thread-safe driver of {@link
- * ConfirmationRounds}: events are processed under a lock, and the resulting actions are performed
- * after it is released, on the thread that delivered the event.
+ * Confirms with a majority that this member still leads, so that it may answer a strong read. In a
+ * <b>round</b>, it asks members for their current Raft terms. Callers that wait at the same time
+ * share a round. This is the thread-safe driver of the state machine {@link ConfirmationRounds}:
+ * events are processed under a lock, and the resulting actions are performed after it is released,
+ * on the thread that delivered the event.
  */
 public final class LeadershipConfirmer {
   /** One timer watches all rounds, because a timer for each would wake a thread for each read. */
@@ -109,8 +111,9 @@ public final class LeadershipConfirmer {
   }
 
   /**
-   * Watches the running round: reports it as slow at the second tick that sees it, and ends it at
-   * the timeout. It must be called under the lock.
+   * Watches the running round. At the second tick that sees the round, it reports it as slow, so
+   * that the members that were not asked yet are asked too. At the timeout it ends the round. It
+   * must be called under the lock.
    */
   private List<Action<CompletableFuture<Confirmation>>> onTick() {
     isTicking = false;

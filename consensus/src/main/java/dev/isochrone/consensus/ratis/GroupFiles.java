@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's directory on this member's disk. It has Ratis' log and votes, and small marker files
- * that record the member's history. Most methods are used while Ratis does not use the directory.
+ * A Raft group's directory on this member's disk. It has Ratis' log and votes, and small marker
+ * files that record the member's history. Most methods are used while Ratis does not use the
+ * directory.
  *
  * <p>The class covers three events in the life of a member:
  * <ul>
@@ -33,6 +34,11 @@ import org.slf4j.LoggerFactory;
  * <li>Leaving the group. The member deletes its log, but keeps its votes and notes where the log
  * ended. If it joins again, it must not vote for a candidate that lacks the deleted entries.
  * </ul>
+ *
+ * <p>To <i>cut</i> a log is to shorten it because its end is torn or damaged. The member may then
+ * lack entries that it has acknowledged, so a {@code CutNote} restricts its votes. The <i>shelf</i>
+ * has the old segments that are hidden from Ratis under other names, so that a start need not read
+ * them.
  *
  * @param directory contains one directory per group
  */

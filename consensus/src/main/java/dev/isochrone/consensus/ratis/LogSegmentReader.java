@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Reads one segment file of an offline Raft log.
+ * Reads one segment file of an offline Raft log. A segment is <b>shelved</b> if its name has a
+ * prefix, which hides it from Ratis.
  *
  * @param from the index of the first entry
  * @param to the index of the last entry; empty if the segment was still open for writing

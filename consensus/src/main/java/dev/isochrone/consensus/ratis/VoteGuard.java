@@ -47,7 +47,9 @@ import org.apache.ratis.util.LifeCycle;
  * that lacks entries which it once acknowledged.
  *
  * <p>Ratis keeps a member in the state STARTING until the group has admitted it. This guard must
- * run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
+ * run inside {@link GroupGate}, which passes a group's requests one at a time, and inside {@link
+ * CutLogGuard}, which restricts the votes of a member whose damaged log was shortened (cut).
+ * Thread-safe.
  */
 final class VoteGuard implements ServerInterceptor {
   private static final Method STATE = RatisInternals.method("RaftServerImpl", "getState");

@@ -12,9 +12,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Encodes the entries of a shared log. An entry is a format byte and a sequence of sections, each
- * with a number, a length and its content. It has one section for each state machine that takes
- * part in it. Or it has a single section with the numbers of the state machines that leave the log.
+ * Encodes the entries of a <b>shared log</b>: one Raft log for several state machines, such as the
+ * partitions on the same nodes. Each state machine has a number. An entry is a format byte and a
+ * sequence of sections, each with a number, a length and its content. It has one section for each
+ * state machine that takes part in it. Or it has a single section with the numbers of the state
+ * machines that leave the log.
  *
  * <p>An entry without the format byte is <i>plain</i>. It belongs to the log's first partition,
  * unless that partition began as the child of a split. State machines that leave continue in
@@ -53,6 +55,11 @@ public final class SharedEntryCodec {
       return number != LEAVING;
     }
 
+    /**
+     * Whether a section has the very same buffer as the one before it, and so is stored as {@code
+     * REPEAT}. Equal content is not enough, because release 0.3.0 must be able to read such
+     * entries.
+     */
     @SuppressWarnings("ReferenceEquality") // Equal content must stay readable for 0.3.0.
     private static boolean isRepeat(List<Section> sections, int index) {
       return index > 0 && sections.get(index).bytes == sections.get(index - 1).bytes;

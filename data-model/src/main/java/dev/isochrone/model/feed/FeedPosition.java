@@ -6,9 +6,11 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 
 /**
- * A place in the changes that one region has made to a table.
+ * A place in the changes that one region has made to a table. A feed orders them by time, and its
+ * token, which the consumer keeps to continue, contains such places.
  *
- * @param row orders the changes of one time. It is a hash, so that a token reveals no key
+ * @param row orders the changes of one time. It is a hash of the row's key, so that a token reveals
+ * no key
  */
 public record FeedPosition(HlcTimestamp time, int row) implements Comparable<FeedPosition> {
   private static final int AFTER_ALL_ROWS = Integer.MAX_VALUE;

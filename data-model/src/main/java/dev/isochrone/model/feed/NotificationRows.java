@@ -21,7 +21,13 @@ import java.util.regex.Pattern;
 
 /**
  * The tables that carry the notifications of SQL's {@code NOTIFY}. Such a table is a <i>queue</i>,
- * and its rows expire after a short time.
+ * and each residency domain has its own. A transaction writes its notifications as rows, so that
+ * they commit with it, and nodes with listeners read the queue's feed. The rows expire after a
+ * short time.
+ *
+ * <p>A row's key is its home, the sending node, the time of sending, the number of the part, and
+ * the count of parts. Many notifications of one transaction take several rows, which are these
+ * parts.
  *
  * <p>The field {@code notifications} of a row has {@code list(u32 OID of the database, u32 pid,
  * string channel, string payload)}.
@@ -43,7 +49,10 @@ public final class NotificationRows {
 
   private NotificationRows() {}
 
-  /** A new queue. Its name has the time, because the directory keeps no times of creation. */
+  /**
+   * A new queue. Its name has the time of its creation, because a listener must not start the feed
+   * long before that, and the directory keeps no times of creation.
+   */
   public static TableSpec define(Optional<DomainName> domain, HlcTimestamp now) {
     var byRow =
         new TableSpec.Placement(

@@ -7,11 +7,13 @@ import dev.isochrone.model.bytes.FormatException;
 import java.util.Optional;
 
 /**
- * A row's key in logs, stores and replication links: table id, kind, slot and tuple. It is
- * identical in every region.
+ * A row's key in logs, stores and replication links. It is identical in every region. Its bytes are
+ * the table id (4 bytes), the kind (1 byte), the slot (2 bytes, only in the kind {@code
+ * ROW_WITH_SLOT}), and the <b>tuple</b>, which is the encoded primary key.
  *
- * <p>All keys of a table have the same types, and those of chunks have a mark, so no stored key is
- * a prefix of another. The kinds 2 and 4 are reserved for indexes.
+ * <p>No stored key is a prefix of another, because all keys of a table have the same types. A
+ * <b>chunk</b>, a row with a piece of a large value, continues the key of the value's row, but its
+ * tuple begins with a mark byte. The kinds 2 and 4 are reserved for indexes.
  *
  * @param bytes the encoded key; use {@link #decode} for bytes that were not encoded here
  */

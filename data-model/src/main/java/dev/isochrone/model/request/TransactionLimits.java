@@ -10,6 +10,10 @@ public final class TransactionLimits {
   /** The rows that a transaction may read and write, unless it only reads. */
   public static final int ROWS_MAX = 131_072;
 
+  /**
+   * The most rows in one get, or in one page of a scan. A statement of SQL can make many of these
+   * calls.
+   */
   public static final int ROWS_PER_STATEMENT_MAX = 4_096;
 
   /** The size of the keys and documents that a transaction writes. */
@@ -26,10 +30,14 @@ public final class TransactionLimits {
   /** The writes that a transaction has replaced, but keeps for its open savepoints and cursors. */
   public static final int REPLACED_WRITES_MAX = 4 * ROWS_MAX;
 
-  /** SQL closes a written table before the transaction reaches {@link #ROWS_MAX}. */
+  /**
+   * The most rows that a transaction of SQL has before it becomes a large transaction. SQL then
+   * stores its row locks or closes the written table, so that the transaction does not reach {@link
+   * #ROWS_MAX}.
+   */
   public static final int ROWS_BEFORE_CLOSING_MAX = 120_000;
 
-  /** SQL closes a written table before the transaction reaches {@link #BYTES_MAX}. */
+  /** Like {@code ROWS_BEFORE_CLOSING_MAX}, for the limit {@link #BYTES_MAX}. */
   public static final long BYTES_BEFORE_CLOSING_MAX = 28L << 20;
 
   /**

@@ -37,13 +37,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The access of all features to the two directories. The <b>global directory</b> has the regions,
- * tables and homes of the cluster. The <b>region directory</b> has the nodes and partitions of this
- * controller's region.
+ * Gives all features of a controller their access to the two directories. The <b>global
+ * directory</b> has the regions, tables and homes of the cluster. The <b>region directory</b> has
+ * the nodes and partitions of this controller's region.
+ *
+ * <p>A directory has <b>reverted</b>, or gone back in time, if controllers have started from older
+ * disks and lack changes that they had acknowledged. That shows when a server has a newer version
+ * than they have, so requests pass the versions that their callers know to the {@link RevertGuard}.
  *
  * <p>A request to change the global directory passes these checks: it names this cluster, the
  * format level supports its command, the directory stays small enough ({@link SizeLimit}), and the
- * directory has not gone back in time ({@link RevertGuard}). Thread-safe.
+ * directory has not reverted. Thread-safe.
  */
 public final class ControlPlane {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
@@ -250,8 +254,9 @@ public final class ControlPlane {
   }
 
   /**
-   * Changes the global directory on behalf of a driver or another controller. Unlike {@code
-   * change}, it checks neither the cluster nor the format level.
+   * Changes the global directory on behalf of another controller, or of a driver, the background
+   * task that advances a long operation. Unlike {@code change}, it checks neither the cluster nor
+   * the format level.
    */
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
     int before = global().homes().versions().current();

@@ -8,11 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The outcomes (commit or abort) that the global directory has recorded for transactions in doubt.
- * Each stays for as long as a region may ask for it. They contain no data of users.
+ * The <b>rulings</b> of the global directory: the outcomes (commit or abort) that it has recorded
+ * for transactions in doubt. The first outcome that is proposed for a transaction becomes its
+ * ruling, so all who ask get the same one. Each stays for as long as a region may ask for it, and
+ * is then dropped. They contain no data of users.
  *
- * @param drops the number of rulings that were ever dropped. A proposal names this number, which
- * proves that no ruling of its transaction was dropped since the proposer last asked
+ * @param drops the number of rulings that were ever dropped. A transaction whose ruling was dropped
+ * must not get a second, different one. So a proposal names the number that its proposer got with
+ * its last answer, and is ignored if the number has changed
  */
 public record Rulings(SortedMap<TransactionId, Ruling> byId, long drops) {
   public static final Rulings NONE = new Rulings(new TreeMap<>(), 0);

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Encodes where copies are. */
+/**
+ * Encodes the directory's {@code CopyPlan}, which says where the copies are in tables with a
+ * limited number of copies. For each table and home, it has the other regions that hold the rows,
+ * and the <b>learners</b>: regions that are getting the rows, but serve none yet.
+ */
 final class CopyPlanCodec {
   private CopyPlanCodec() {}
 

@@ -8,7 +8,11 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.region.directory.Rulings;
 import dev.isochrone.region.homes.RulingCommand;
 
-/** Encodes the rulings of the global directory, and their commands. */
+/**
+ * Encodes the <b>rulings</b> of the global directory, and the commands that propose and drop them.
+ * A ruling is the outcome that the directory has recorded for a transaction in doubt: its commit
+ * time, or MIN for an abort.
+ */
 final class RulingCodecs {
   static final int PROPOSE = 100;
   static final int DROP = 101;

@@ -7,7 +7,12 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 
-/** A change of the policy of region leases. */
+/**
+ * A command of the global directory that changes the policy of region leases. It takes two steps.
+ * {@code SetLeases} stores new settings under a new version of the policy. {@code EnforceLeases}
+ * then records that every node obeys that version, and only from then on may a failover rely on the
+ * leases.
+ */
 public sealed interface LeaseCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {

@@ -32,17 +32,19 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which rows move to the region that writes them. For example, if most writes of a
- * customer's rows in eu-west come from us-east for a whole period, the rows move there. Not
- * thread-safe.
+ * customer's rows in eu-west come from us-east for a whole period, the rows move there. The period
+ * is a setting of the table. Not thread-safe.
  *
- * <p>{@link Majorities} counts the writes of each table. Rows with a majority elsewhere are
- * <b>candidates</b>, and each gets a verdict that operators can list. A candidate moves if its
- * majority has lasted for the table's period, it has enough writes, the cool-down after its last
- * move has ended, the directory would accept the move, and the table's last move is long enough
- * ago. Of these candidates, each round moves the busiest.
+ * <p>In each <b>round</b>, the leading controller gets the nodes' samples of writes through {@link
+ * WriterRounds}, and calls {@code decide}. {@link Majorities} counts the writes of each table. Rows
+ * with a majority elsewhere are <b>candidates</b>, and each gets a verdict that operators can list.
+ * A candidate moves if its majority has lasted for the table's period, it has enough writes, the
+ * cool-down after its last move has ended, the directory would accept the move, and the table's
+ * last move is long enough ago. Of these candidates, each round moves the busiest.
  *
- * <p>The caller passes every home version that it sees to {@link #observe}, also while it does not
- * lead. Reports come through {@link WriterRounds}.
+ * <p>Two fields know when rows last moved: {@code ages} for the moves that the directory records,
+ * and {@code tenants} for the moves of tenants, which it does not record. The caller passes every
+ * home version that it sees to {@link #observe}, also while it does not lead.
  */
 public final class FollowPolicy {
   /** Why nothing moves after a restart. */
@@ -85,7 +87,10 @@ public final class FollowPolicy {
 
   private record Judgement(Verdict verdict, String reason) {}
 
-  /** The tables whose writers are counted. */
+  /**
+   * The tables whose writers are counted: those whose rows may follow their users, unless a load or
+   * staged commit is under way.
+   */
   private static List<TableSpec> tables(Directory directory) {
     return directory.tables().values().stream()
         .filter(table -> table.placement().followUsers().isObserved())
@@ -200,6 +205,7 @@ public final class FollowPolicy {
           written.getOrDefault(table.id(), List.of()), nanos, TALLIES_MAX / tables.size());
       byTable.put(table.id(), majorities);
     }
+    // Moves have the home versions from FIRST on. A lower epoch does not stand for a move.
     homeVersion = Math.max(HomeVersions.FIRST - 1, directory.overrides().versions().current());
   }
 

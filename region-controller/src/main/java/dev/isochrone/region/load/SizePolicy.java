@@ -24,8 +24,11 @@ import java.util.Set;
 /**
  * Finds the splits and merges by which partitions follow the size of the data and the number of
  * nodes. It splits a partition that is too large, or that can't move as a whole to a much emptier
- * node. It merges a child back that is small and quiet. Each further log slows writes, so it keeps
- * partitions as few as it can. Pure.
+ * node. It merges a <b>child</b>, a partition that a split has created, back if it is small and
+ * quiet. Each further log slows writes, so it keeps partitions as few as it can. Pure.
+ *
+ * <p>Each proposal names how long it must have been worthwhile before the controller takes it.
+ * These times derive from the setting {@code BalanceConfig.after}.
  *
  * @param usages of all nodes of the region that are not leaving
  */
@@ -120,9 +123,10 @@ record SizePolicy(
   }
 
   /**
-   * Proposes to merge a child if it and its target are small and quiet together. If they are on
-   * different nodes, the merge must not make the nodes so uneven that a split would follow. No
-   * partition id is used twice, so merges stop once half of the ids are used.
+   * Proposes to merge a child if it and its target, its nearest ancestor that still exists, are
+   * small and quiet together. If they are on different nodes, the merge must not make the nodes so
+   * uneven that a split would follow. No partition id is used twice, so merges stop once half of
+   * the ids are used.
    */
   private Optional<Proposal> merge(PartitionEntry child) {
     Layout layout = region.layout();

@@ -108,7 +108,11 @@ public final class ControllerRoster {
     return regions;
   }
 
-  /** The controllers that vote or can get a vote, with their regions; also removed ones. */
+  /**
+   * The controllers that vote or can get a vote, with their regions; also removed ones. At first
+   * only the configured voters are eligible. Once the format level lets the leader of the global
+   * directory move votes, the controllers of all regions that the directory knows are eligible too.
+   */
   public Map<NodeId, Region> eligible(GlobalDirectoryState global) {
     learn(global);
     Map<NodeId, Region> regions = new HashMap<>();

@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
  * controller first asks the giver to pause new prepares, and refuses the command unless none is
  * left.
  *
- * <p>The same check precedes the copy of a split or merge, which would otherwise hold up other
- * moves while it waits. Thread-safe.
+ * <p>A split or merge begins with a phase of preparation, its <b>copy</b>, in which the giver still
+ * serves the slots. The same check precedes that phase, which would otherwise hold up other moves
+ * while it waits. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {
   /** Completes empty when the command may be proposed; at once if it takes no slots. */

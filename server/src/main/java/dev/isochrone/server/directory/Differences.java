@@ -26,6 +26,10 @@ final class Differences {
 
   /**
    * Finds blocks of the earlier bytes at any position of the later ones, and extends each match.
+   * The result is a list of parts. Each part has new bytes, followed by a range to copy from the
+   * earlier bytes. A digest of the later bytes lets the receiver verify them.
+   *
+   * @param whole has the later bytes, and their digest
    */
   static Difference between(ByteString earlier, ReceivedDirectory whole) {
     ByteString later = whole.bytes();

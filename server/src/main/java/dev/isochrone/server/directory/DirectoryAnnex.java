@@ -21,6 +21,8 @@ import java.util.SortedMap;
  * the access policy and subjects. Servers encode, send and store them only when they change, so
  * that DDL does not pay for them.
  *
+ * @param movedHomes the rows that have moved away from the home that their table gives them, by
+ * table id
  * @param state these parts in the encoding in which controllers store them; empty before format
  * level 4
  */

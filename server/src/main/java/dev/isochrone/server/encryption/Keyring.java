@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The unwrapped keys of a node. Keys are only added, so that running reads can finish after a key
- * was retired. Thread-safe.
+ * The keys with which a node encrypts its disk, in their usable (unwrapped) form. They are numbered
+ * from 1. The <b>primary</b> key encrypts new bytes, and the others still decrypt older ones. Keys
+ * are only added, so that running reads can finish after a key was retired. Thread-safe.
  */
 public final class Keyring {
   /** Stands for plaintext where the number of a key is expected. */
@@ -105,7 +106,10 @@ public final class Keyring {
     onUse.accept(id);
   }
 
-  /** Reports that the disk gets keys of rows in plaintext. Blocks on the disk if it had none. */
+  /**
+   * Reports that the disk gets the primary keys of rows in plaintext. Blocks on the disk if it had
+   * none.
+   */
   public void notePlainRowKeys() {
     onPlainRowKeys.run();
   }

@@ -37,6 +37,7 @@ public final class TransactionFigures {
             .filter(verdict -> !verdict.figures().values().containsKey(IN_DOUBT))
             .mapToLong(each -> each instanceof Verdict.Failed failed ? failed.findings().size() : 0)
             .sum();
+    // The bank workload reports its committed transactions as receipts.
     return workloads.isEmpty()
         ? figures
         : figures

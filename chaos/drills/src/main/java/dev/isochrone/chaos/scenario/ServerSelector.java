@@ -7,8 +7,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Selects servers by role, independently of the cluster: {@code leader of A}, {@code B}, {@code
- * nodes of A and leader of B}, {@code others}.
+ * Selects the servers for a fault of a drill by role, independently of the cluster: {@code leader
+ * of A}, {@code B}, {@code nodes of A and leader of B}, {@code others}. The letters stand for
+ * regions. A fault between two sides, such as a cut of the network, has a selector for each.
  *
  * @param parts empty for {@link #OTHERS}
  */

@@ -60,6 +60,8 @@ public final class SessionGuaranteeChecker {
   private void check(String key, KeyHistory keyHistory, List<Operation> operations) {
     sessions++;
     List<Operation> sessionReads = operations.stream().filter(this::isRead).toList();
+    // For each moment, the newest version that this session had written, or read, by then. That
+    // version is the floor: a later read must see at least it, and a later write must be above it.
     KnownVersionTimeline written =
         KnownVersionTimeline.of(new KeyHistory(operations).acknowledgedVersions());
     KnownVersionTimeline read = KnownVersionTimeline.of(keyHistory.readVersions(sessionReads));

@@ -6,14 +6,17 @@ import dev.isochrone.chaos.history.Operation;
 import java.util.Optional;
 
 /**
- * An operator's command that gives a region's rows to other regions without waiting for the region:
- * a failover, or a forget. Its preview <em>names</em> the writes that may be lost.
+ * An operator's command during a drill that gives a region's rows to other regions without waiting
+ * for the region: a failover, or a <em>forget</em>, which removes the region from the cluster. The
+ * command's preview <em>names</em> the writes that may be lost. Checks use this record to excuse
+ * the anomalies that the command was allowed to cause.
  *
  * @param origin the origin of that region
- * @param lostAfter the preview said that the region's later writes may be lost; empty if it named
- * no write of the table
+ * @param lostAfter the preview said that the region's writes after this time may be lost; empty if
+ * it named no write of the table
  * @param isFenced whether leases were in force, so that the region stops before its heir begins
  * @param isGone whether the region lost its disks or left, so that its late writes leave no record
+ * @param orderedNanos when the drill gave the command
  * @param returnedNanos when a failback had returned the rows; {@code Long.MAX_VALUE} if none did
  */
 public record Takeover(

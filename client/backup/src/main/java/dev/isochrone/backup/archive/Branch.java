@@ -9,11 +9,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The changes of a table's healthy homes, saved while some of its other homes are away.
+ * In a backup, the changes of a table's healthy homes, saved while some of its other homes are
+ * away.
  *
- * <p>A table's {@link Chain} advances only when all homes do. So without a branch, the outage of
- * one home would keep the later rows of all homes out of the backup. A branch follows a second feed
- * that leaves out the away regions, and has files of its own.
+ * <p>A backup keeps a table as a {@link Chain}: its rows as of one moment (the <b>base</b>),
+ * followed by their changes. The chain advances only when all homes do. So without a branch, the
+ * outage of one home would keep the later rows of all homes out of the backup. A branch follows a
+ * second feed that leaves out the away regions, and has files of its own.
  *
  * @param without the away regions, whose changes the branch lacks
  * @param chain has no base, but continues the table's chain from the moment {@link Chain#from}

@@ -7,8 +7,9 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 
 /**
- * The rows of a table as of one moment, its <b>base</b>, followed by their changes in the order of
- * their times. Replaying the files up to a moment gives the table as of that moment.
+ * A table's data in a backup: its rows as of one moment, the <b>base</b>, followed by their changes
+ * in the order of their times. Replaying the files up to a moment gives the table as of that
+ * moment. A chain goes through these stages:
  *
  * <pre>
  *   COPYING    the base is being scanned; nothing can be restored yet
@@ -21,7 +22,8 @@ import java.util.List;
  *
  * @param id unique in its backup
  * @param from the moment of the base
- * @param upTo the files have all changes up to this time
+ * @param upTo the files have all changes up to this time. MAX for a chain without a feed, until it
+ * ends
  * @param lastChange the time of the last change in the files; MIN if there is none. A chain of a
  * multi-master table that has a feed sets it to {@code from} when the base is complete, so there
  * MIN marks a chain without a feed

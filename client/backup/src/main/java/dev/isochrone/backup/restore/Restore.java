@@ -67,8 +67,11 @@ import java.util.function.Predicate;
  * <li>It sets the SQL definitions and TTLs.
  * </ol>
  *
- * <p>After each written file, it saves its progress in the cluster as a <b>mark</b>. So running the
- * same {@link RestoreOrder} again continues an interrupted restore.
+ * <p>The <b>order</b> is the operator's request. It names some tables, or is <b>whole</b> and takes
+ * all. A table that it gives another name is a <b>copy</b>. It can <b>waive</b> single checks.
+ *
+ * <p>After each written file, the restore saves its progress in the cluster as a <b>mark</b>. So
+ * running the same {@link RestoreOrder} again continues an interrupted restore.
  */
 public final class Restore {
   /** Hears of progress. */
@@ -109,6 +112,10 @@ public final class Restore {
   private final Catalog cluster;
   private final Marks marks;
   private final Selection selection;
+  /**
+   * The rows that come from an earlier moment than the others, because their home was away and the
+   * backup lacks their later changes. Usually empty.
+   */
   private final OlderRows older;
   private final SavedSubjects subjects;
   private final Erasures erasures;

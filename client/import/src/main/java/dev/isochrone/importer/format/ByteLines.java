@@ -52,7 +52,11 @@ public final class ByteLines {
   private Optional<Charset> charset; // Empty while all lines were ASCII.
   /** The size of a code unit: 2 for UTF-16, otherwise 1. */
   private int unitBytes = 1;
+  /** Whether a carriage return ends a line, too. */
   private boolean endsAtReturn;
+  /**
+   * Whether the last line ended at a carriage return. A line feed right after it is then skipped.
+   */
   private boolean isAfterReturn;
 
   /** Reads lines in order to find something out about the file, such as the order in its dates. */

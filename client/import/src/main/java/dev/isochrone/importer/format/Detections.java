@@ -2,7 +2,11 @@ package dev.isochrone.importer.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What the readers found out about a file, for the summary of an import. Thread-safe. */
+/**
+ * What an import has found out about a file's format, such as its encoding or line ends, for the
+ * import's summary. Each finding has a subject, such as {@code encoding}, and a text. A subject can
+ * instead have one text for each item, such as a column. Thread-safe.
+ */
 public final class Detections {
   private final ObjectNode found = DocumentJson.object();
 

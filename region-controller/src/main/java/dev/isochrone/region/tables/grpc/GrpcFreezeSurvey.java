@@ -20,7 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Calls a method of {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
+/**
+ * Lets a controller find out whether a fence is complete. It asks all nodes of some regions,
+ * through a method of {@code isochrone.internal.v1.Freezes}, for which slots they have all writes
+ * of these regions up to their freezes for a home version. The survey ends as soon as the answers
+ * cover all slots of each region, and else when all calls have ended. Thread-safe; never blocks.
+ */
 public record GrpcFreezeSurvey(
     Channels channels, MethodDescriptor<FindFrozenRequest, FindFrozenAnswer> method)
     implements FreezeSurvey {

@@ -26,6 +26,13 @@ import java.util.regex.Pattern;
 record FunctionRanges(FromBinder from, ExprBinder exprs) {
   private static final Pattern OF_JSON = Pattern.compile("jsonb?_(to|populate)_record(set)?");
 
+  /**
+   * Binds one item of {@code FROM}, which has several calls in {@code ROWS FROM (...)}. A call that
+   * returns rows gives one column for each field. Any other call gives one column. That column has
+   * the name of the function's output parameter if there is one; {@code value} and {@code relid}
+   * are those of built-in functions. Otherwise it has the alias if it is the only call, and else
+   * the function's name.
+   */
   FromBinder.Source bind(From.Function function) {
     Expr.Call first = function.calls().get(0).call();
     From.Alias alias =

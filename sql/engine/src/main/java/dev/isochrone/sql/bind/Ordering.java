@@ -26,6 +26,10 @@ import java.util.stream.Stream;
 /**
  * The last steps of a query: {@code DISTINCT}, {@code ORDER BY}, locks and {@code LIMIT}. Columns
  * that none of them needs are computed only for the rows that remain.
+ *
+ * <p>This class builds a plan, and touches no data. A {@code Rows} is a plan node with the result
+ * columns as expressions over that node's output slots. A slot holds one value of the current row
+ * while the plan runs.
  */
 record Ordering(
     Binding binding, List<SortKey> keys, List<Scalar> distinctOn, Optional<Limit.Bounds> bounds) {

@@ -21,9 +21,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code CALL} that is ready to run.
+ * A {@code CALL} of a procedure that is ready to run.
  *
- * @param outputs the arguments that were written for its output parameters
+ * @param outputs the arguments that the statement gives for the procedure's output parameters. In
+ * PL/pgSQL these are the variables that get the results
+ * @param slotCount how many places for values an execution needs; unrelated to the slots of
+ * partitions
  */
 public record PlannedCall(
     UserCall call, List<Expr> outputs, List<Type> parameterTypes, int slotCount)

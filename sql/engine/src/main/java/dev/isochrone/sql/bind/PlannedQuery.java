@@ -27,7 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query that is ready to run.
  *
- * @param widths the number of columns of each relation that it names, by the relation's OID
+ * @param node the root of its plan
+ * @param scans all table scans of the plan, also those of subqueries
+ * @param slotCount how many places for values an execution needs; unrelated to the slots of
+ * partitions
+ * @param isWrite whether it writes or locks rows
+ * @param site the tables that it uses, and what the user's functions that it calls may do with
+ * tables
+ * @param widths the number of columns of each relation that it names, by the relation's OID. A
+ * user's function that it calls is listed with 0. A view stores this map as the list of what it
+ * uses
  * @param usedColumns the numbers of the columns that it names, by the OID of their relation
  */
 public record PlannedQuery(
@@ -79,6 +88,8 @@ public record PlannedQuery(
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
     Execution run = new Execution(context, parameters, slotCount);
+    // Tell the transaction what the query will read, so that it can choose a snapshot that suits
+    // all scans.
     scans.announce(run);
     return new Result(
         Cursors.rows(node, run), "SELECT", OptionalLong.empty(), () -> scans.homes(run));

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The names that an item of {@code FROM} provides: its alias and its columns.
+ * The names that an item of {@code FROM} provides: its alias and its columns. A {@code ValueSlot}
+ * is the place that holds one value of the current row while the plan runs.
  *
  * @param name empty for a join without an alias
  * @param presence a value that is null exactly if an outer join has found no row of the item
@@ -84,6 +85,8 @@ public record Range(
   private static Stream<NamedValue> hiddenOf(TableScan scan) {
     Table table = scan.table();
     if (table.isPartitioned()) {
+      // In a table with PARTITION BY, tableoid is the OID of the row's partition, which follows
+      // from the partitioning column.
       List<Scalar> operands =
           List.of(
               scan.outputs().get(PartitionMap.positionOf(table)),

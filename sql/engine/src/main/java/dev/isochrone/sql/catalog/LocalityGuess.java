@@ -30,12 +30,17 @@ final class LocalityGuess {
   private final Map<Integer, Choice> choices = new HashMap<>();
   private final Predicate<Table> isWritten;
   private final int tenants;
+  /**
+   * Lets each table belong to the parent of its strongest foreign key, its <b>owner</b>. A table is
+   * <b>shared</b> if it is reference data for other tables, such as products for orders.
+   */
   private final TableTrees trees;
 
   /**
    * Guesses for tables that have a locality or may get one.
    *
    * @param keys the foreign keys among these tables
+   * @param isWritten whether the application writes a table, beyond filling it once
    * @param named the OID of the tenants' table if the user has named it, and else 0
    */
   LocalityGuess(List<Table> tables, List<Reference> keys, Predicate<Table> isWritten, int named) {

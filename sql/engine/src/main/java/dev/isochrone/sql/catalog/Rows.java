@@ -27,7 +27,11 @@ final class Rows {
       return Objects.requireNonNull(values[table.position(column)]);
     }
 
-    /** Takes a value of the column's class, or an int, char, list or optional that means one. */
+    /**
+     * Sets a column. The value has the Java class of the column's type, or is converted to it: an
+     * {@code Integer}, a {@code Character}, a list for an array, or an optional, where empty means
+     * null.
+     */
     @CanIgnoreReturnValue
     Row set(String column, Object value) {
       int position = table.position(column);
@@ -43,6 +47,8 @@ final class Rows {
   Rows(Declaration table, String database) {
     this.table = table;
     this.defaults = table.defaults().toArray();
+    // The declaration can give "$database" as a default, which stands for the session's database.
+    // It can also list constant rows.
     Collections.replaceAll(Arrays.asList(defaults), "$database", database);
     table.constants().forEach(constant -> constant.forEach(add()::set));
   }

@@ -30,8 +30,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ATTACH} and {@code DETACH PARTITION}. Both change the parent, so they wait for its readers
- * and writers.
+ * Runs {@code ATTACH PARTITION} and {@code DETACH PARTITION}. A partition here is a table under
+ * PostgreSQL's {@code PARTITION BY}, not a shard. Both statements change the parent, so they wait
+ * for its readers and writers.
+ *
+ * <p>The code calls the default partition {@code fallback}. A {@code Part} is an item of a table's
+ * definition, such as an index, a constraint, or the link between parent and partition.
  */
 final class Attachments {
   private Attachments() {}
@@ -206,6 +210,10 @@ final class Attachments {
         "empty range bound specified for partition \"%s\"", table.name());
   }
 
+  /**
+   * Checks that the map assigns every row of a partition to that partition. It first closes the
+   * table, so that no other transaction writes a row meanwhile.
+   */
   private static void checkRows(Editor editor, PartitionMap map, Table partition) {
     SqlTransaction transaction = editor.transaction().orElseThrow();
     transaction.closeTable(partition);

@@ -37,9 +37,10 @@ import java.util.Optional;
  * <b>holder</b>. That is the object itself, but a schema or database may have no stored object
  * until one is needed.
  *
- * <p>An owner is real, with the flag {@code OWNED}, if a privilege of SQL has let it create the
- * object. If it has used a grant of the cluster instead, it is <b>nominal</b>: the catalog names
- * it, but it gains no rights.
+ * <p>A user can have the right to create an object in two ways: by a privilege of SQL, or by a
+ * grant of the cluster's access policy, which is made outside SQL. In the first case the user
+ * becomes a real owner, with the flag {@code OWNED}. In the second case the owner is
+ * <b>nominal</b>: the catalog names it, but it gains no rights.
  */
 final class Owners {
   private Owners() {}
@@ -83,6 +84,8 @@ final class Owners {
                     || (actor.isSuperuser()
                         ? edit.authority().roles().definition(owner).isDeclared()
                         : new EditRights(edit, actor, before).canCreate(spec.name(), body)));
+    // Apply ALTER DEFAULT PRIVILEGES: those of the database replace the initial privileges, and
+    // those of the schema add to them.
     Acl initial = Acl.initial(kind, owner);
     Acl acl =
         Guarded.of(before, before.database())

@@ -16,11 +16,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What must hold for a partitioned table and its partitions after each statement. */
+/**
+ * What must hold for a partitioned table and its partitions after each statement. A partition here
+ * is a table under PostgreSQL's {@code PARTITION BY}, not a shard.
+ *
+ * <p>A <b>part</b> of a table is an item of its definition, such as an index, constraint or
+ * trigger. A partition needs a <b>counterpart</b>, a part that says the same, for the indexes,
+ * constraints and row triggers of its parent.
+ */
 final class PartitionRules {
   private PartitionRules() {}
 
-  /** Judges a changed table, which may have nothing to do with partitions. */
+  /**
+   * Checks a table that a statement has changed. For a parent it checks all partitions, and for a
+   * partition only that one. Any other table passes.
+   */
   static void check(Schema schema, Table before, Table after) {
     if (after.isPartitioned()) {
       checkParent(schema, after);

@@ -165,12 +165,18 @@ final class UserTypes {
         .toList();
   }
 
-  /** Stops the writers that know an older form of a type. */
+  /**
+   * Gives each table that uses a type a new revision of its definition. That stops the writers that
+   * know an older form of the type.
+   */
   static void reviseTables(Edit edit, SqlObject type) {
     tablesOf(edit.schema(), type).forEach(table -> edit.change(table, TableDefinition::revised));
   }
 
-  /** See {@link ObjectDefinition#comments}. */
+  /**
+   * The number under which a type's definition stores a comment: 0 for the type itself, an
+   * attribute's number, or the negated number of a domain's check.
+   */
   static int subjectOf(SqlObject type, Definition.Comment comment) {
     if (comment.column().isEmpty()) {
       return comment.constraint().map(name -> -Domains.check(type, name).number()).orElse(0);

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param before the writes whose returned rows are used, in their written order
  * @param after the others. As in PostgreSQL, they follow the main part, and the last runs first
+ * @param slotCount how many places for values an execution needs; unrelated to the slots of
+ * partitions
+ * @param callEffect what the user's functions that the statement calls may do with tables
  */
 record WritesInWith(
     Library library,
@@ -44,7 +47,10 @@ record WritesInWith(
     CallSite.Effect callEffect)
     implements Command {
 
-  /** One mention of a write's name. */
+  /**
+   * The plan node for one mention of a write's name, as in {@code SELECT * FROM moved}. It reads
+   * the rows that the write has returned.
+   */
   record Returned(String name, Function<Execution, RowSpool> rows, List<ValueSlot> outputs)
       implements Node {
     @Override
@@ -108,10 +114,14 @@ record WritesInWith(
     new Scans(parts().stream().flatMap(part -> scansOf(part).expected(run).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
+    // A move to another home changes a row's key, so nested statements must not move rows that a
+    // later part may still write.
     context.workspace().nesting().setNeedsKeys(isWrite());
     for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
       if (callEffect == CallSite.Effect.WRITE
           || Triggers.runsStatements(context, write.target().table())) {
+        // A volatile function that uses tables must see the write's earlier rows. If there is one,
+        // the writer writes each row before the next is computed.
         write.chooseSteps(context, writer);
       }
     }

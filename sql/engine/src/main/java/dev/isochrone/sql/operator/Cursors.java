@@ -19,7 +19,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What several operators do with cursors. */
+/**
+ * Helpers for the cursors of a query plan's operators. A cursor returns no rows. Its {@code next}
+ * <b>loads</b> the values of the next row into <b>slots</b>, which are places in the {@code
+ * Execution}, and returns false after the last row. These slots are unrelated to those of
+ * partitions.
+ */
 public final class Cursors {
   private Cursors() {}
 

@@ -10,11 +10,17 @@ import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.List;
 
-/** Computes slots from each row. */
+/**
+ * The operator of a query plan that computes expressions for each row of its input. It puts the
+ * value of each scalar into the output slot at the same position. A slot here is a place for one
+ * value of the current row, unrelated to the slots of partitions.
+ */
 public record Project(Node input, List<ValueSlot> outputs, List<Scalar> scalars) implements Stage {
   @Override
   public Cursor open(Execution run) {
     Cursor rows = input.open(run);
+    // A scan at a partition processes its rows in batches. If possible, compute a whole batch at a
+    // time.
     if (rows instanceof Batches batches && Kernel.canRun(scalars)) {
       return batches.project(outputs, scalars);
     }

@@ -27,7 +27,10 @@ public abstract class RowIndex {
     return true;
   }
 
-  /** At least the rows that have the hash of a later row. */
+  /**
+   * At least the rows that have the same hash as a later row. Only these can have the key of
+   * another row.
+   */
   Iterator<Bytes> colliding() {
     return all();
   }
@@ -106,7 +109,8 @@ public abstract class RowIndex {
 
     /**
      * Each place has a hash in its high half. Its low half has {@code HAS_MORE} and the link to the
-     * first row, or else the address of the only row plus one. An empty place is 0.
+     * first row, or else the address of the only row plus one. An address locates the row's bytes
+     * in {@code rows} directly, whereas a position is its index there. An empty place is 0.
      */
     private final long[] places;
 

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the beginnings of a join order that multiply rows without need. No estimate of rows counts
- * here.
+ * Helps the planner to choose a join order. It finds the beginnings of an order that multiply rows
+ * without need, and gives them a penalty. It uses no estimates of the number of rows. The
+ * <b>inputs</b> are the tables or subplans to join, and a slot is a column of an input.
  *
  * <p>An input <b>determines</b> another one if the conditions give each of its rows at most one
  * partner there. The <b>width</b> of some inputs is the least number of them that determine the

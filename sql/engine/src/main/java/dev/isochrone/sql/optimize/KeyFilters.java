@@ -14,9 +14,13 @@ import dev.isochrone.sql.plan.Scalars;
 import java.util.List;
 
 /**
- * Decides when a hash join gets a <b>key filter</b>. If the join has few outer rows, their keys are
- * sent to the scan of the other side as {@code key = ANY (...)}. Its partitions then return only
- * the partners.
+ * Decides when a hash join gets a <b>key filter</b>. The join looks up each row of one side, an
+ * <b>outer row</b>, in a hash table of the other side, which a {@code Probe} builds. If the join
+ * has few outer rows, their keys are sent to the scan of the other side as {@code key = ANY (...)}.
+ * Its partitions then return only the matching rows.
+ *
+ * <p>A filter needs a {@code Remote}: a chain of operators that runs at the partitions of the table
+ * that it scans.
  */
 record KeyFilters(IndexChoice indexes, Estimates estimates) {
   /** So few outer rows always send their keys. */
@@ -32,13 +36,19 @@ record KeyFilters(IndexChoice indexes, Estimates estimates) {
     if (!(probe.input() instanceof Remote remote) || !canFilter(remote.input(), probe.keys())) {
       return 0;
     } else if (!Remote.source(remote).isWhole()) {
+      // The scan follows an index, instead of reading all rows.
       return FEW_ROWS;
     }
+    // Count the rows before an aggregate, DISTINCT or limit at the top of the chain reduces them.
     Node rows = Reduction.of(remote.input()).map(top -> top.node().input()).orElse(remote.input());
     return Ints.constrainToRange((int) (estimates.rows(rows) / GAIN_MIN), FEW_ROWS, ROWS_MAX);
   }
 
-  /** Whether the keys are columns of a scan whose partitions may be sent values from other rows. */
+  /**
+   * Whether the keys are columns of a scan whose partitions may be sent values from other rows.
+   * They may not if the table is <b>distant</b>: the values could then leave their residency
+   * domain.
+   */
   private boolean canFilter(Node chain, List<Scalar> keys) {
     TableScan scan = Remote.source(chain);
     return !keys.isEmpty()

@@ -32,8 +32,14 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Gives {@code ORDER BY ... LIMIT}, {@code min} and {@code max} a {@link Shortcut}. The ordered
- * plan is a copy of the ordinary one, whose first scan follows an index.
+ * Gives {@code ORDER BY ... LIMIT}, {@code min} and {@code max} a {@link Shortcut}. That is a node
+ * with two plans. It first tries the <b>ordered</b> plan, which reads a few rows in the order of an
+ * index. If that fails or reads too much, it runs the ordinary plan. The ordered plan is a copy of
+ * the ordinary one, whose first scan follows an index.
+ *
+ * <p>In these plans, a join opens its right side for each row of its left side, the <b>outer
+ * row</b>. A {@code Probe} is the right side of a hash join. A slot holds one column of the current
+ * row. A scan is <b>confined</b> if it reads only some homes of its table.
  */
 record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrictions) {
   /** Each shortcut doubles its part of a plan, and shortcuts can nest. */

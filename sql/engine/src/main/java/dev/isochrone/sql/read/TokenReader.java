@@ -36,9 +36,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an inverted index. It finds the keys of at least the rows that a {@link TokenQuery}
- * admits, each once. A row is admitted if it has a token of each <b>clause</b>: {@code (a OR b) AND
- * c} has two clauses. The caller checks the rows, so any clause may be left out.
+ * Searches an inverted index, which has an entry for each <b>token</b> of a row, such as each word
+ * of a text. It finds the keys of at least the rows that a {@link TokenQuery} admits, each once. A
+ * row is admitted if it has a token of each <b>clause</b>: {@code (a OR b) AND c} has two clauses.
+ * The caller checks the rows, so any clause may be left out.
  *
  * <p>The entries of a token are in the order of their rows, so the clauses are intersected by a
  * lazy merge. A clause that is far denser than another leaves the merge, because fetching the rows
@@ -148,6 +149,7 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
   /** Gives the rows of each position that all remaining clauses have. */
   private static final class Intersection extends AbstractIterator<Iterator<Key>> {
     private final List<PeekingIterator<Posting>> clauses = new ArrayList<>();
+    /** How many entries each clause has passed without a match. */
     private final Multiset<PeekingIterator<Posting>> passed = HashMultiset.create();
 
     Intersection(List<Iterator<Posting>> all) {

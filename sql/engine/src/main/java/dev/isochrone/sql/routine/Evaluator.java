@@ -15,7 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates the SQL in one call of PL/pgSQL, and assigns its results to variables. */
+/**
+ * Evaluates the SQL in one call of a PL/pgSQL function, and assigns its results to variables. A
+ * {@code Datum} is a value with its type.
+ *
+ * @param frame the stack of the call's variables
+ */
 record Evaluator(FunctionRunner runner, Frame frame) {
   /** Runs an expression as a query. It asks for two rows, to notice a second one. */
   Datum evaluate(EmbeddedSql expression) {
@@ -67,6 +72,7 @@ record Evaluator(FunctionRunner runner, Frame frame) {
         arguments.set(
             arguments.declare("", "$" + (i + 1), Datum.NULL), evaluate(dynamic.arguments().get(i)));
       }
+      // Count the memory for parsing the text. The truncate below releases it.
       arguments.reserveFor(source);
       for (EmbeddedSql sql : EmbeddedSql.ofComputed(source)) {
         last.close();

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param anchor the home that regions without a home of their own use. It is also the arbiter of
  * all unique values that are neither integers nor UUIDs
  * @param trustsUuids whether two homes never get the same UUID, so that it needs no claim
- * @param tiedAt when the foreign key of the parent column became valid again; MIN if it always was
+ * @param tiedAt when the foreign key of the parent column became valid again; MIN if it always was.
+ * Since then, the rows are in the homes of their parents
  */
 public record Locality(
     boolean isGlobal,
@@ -49,7 +50,10 @@ public record Locality(
     return parentColumn != 0;
   }
 
-  /** The home that has the claims of the unique values that begin with this one. */
+  /**
+   * The home that has the claims of the unique values whose first column has this value. Integers
+   * and UUIDs are spread over all homes.
+   */
   public String arbiter(@Nullable Object value) {
     if (value instanceof Long id) {
       return homes.get(Stripes.of(id, homes.size()));

@@ -12,13 +12,15 @@ import java.util.TreeMap;
 /**
  * Maps the cluster's stored namespaces to the databases and schemas of SQL. The namespace {@code
  * shop__sales} is the schema {@code sales} of the database {@code shop}, unless a stored schema
- * object gives it another name. Immutable.
+ * object gives it another name. Here {@code shop__} is the database's <b>prefix</b>. The default
+ * database has the empty prefix. Immutable.
  */
 final class Namespaces {
   private static final int PUBLIC_OID = 2200;
 
   // By the prefixes of databases.
   private final Map<String, Database> databases = new TreeMap<>();
+  /** The schemas by their database's prefix, and then by their SQL names. */
   private final Map<String, Map<String, Namespace>> byName = new HashMap<>();
 
   private final Map<String, Namespace> byStored = new HashMap<>();

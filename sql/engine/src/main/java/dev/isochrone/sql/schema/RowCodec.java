@@ -26,13 +26,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts the rows of one table to keys and documents, and back. A row has the table's columns,
  * followed by its {@link Key}.
+ *
+ * <p>A column is stored in one of these forms: as a component of the key ({@code KEY}), as a field
+ * of the document ({@code FIELD}), as a field that was declared outside SQL and is shown as {@code
+ * jsonb} ({@code JSON_FIELD}), or as the whole document, shown as JSON ({@code DOCUMENT}). A
+ * <b>source</b> says where one element of a row comes from. The <b>layout</b> gives each field a
+ * position.
  */
 public final class RowCodec {
   private final List<SqlColumn> columns;
   private final List<Form> forms;
   private final List<ColumnReader.Source> sources = new ArrayList<>();
 
-  /** For each component of the key, the position of its column; -1 for the hidden one. */
+  /**
+   * For each component of the key, the position of its column; -1 for the hidden component, a
+   * random UUID that no column shows.
+   */
   private final List<Integer> keyColumns;
 
   private final FieldLayout layout;

@@ -100,6 +100,8 @@ public final class DomainRun {
     workspace.becomeDelegate();
     transaction = SqlTransaction.begin(context.store(), workspace, context::checkCancelled);
     DomainTasks tasks = new DomainTasks(context.library(), context);
+    // A step is a task on the rows of one table, or an edit of the schema. A task also gets the
+    // schema from before the last edit.
     Schema former = workspace.schema();
     for (DomainWork.Step step : work.steps()) {
       if (step instanceof Task task) {

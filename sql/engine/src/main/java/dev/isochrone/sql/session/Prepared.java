@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * A parsed statement with its plan. The plan is replaced when its {@code Basis} changes, for
  * example after DDL. The types of the parameters never change, nor do the columns once a client
  * knows them.
+ *
+ * <p>Texts that differ only in their literals have the same <b>shape</b>, such as {@code id = 7}
+ * and {@code id = 8}. They can use one <b>shared plan</b>, which has parameters in place of those
+ * literals.
  */
 public final class Prepared {
   /**
@@ -41,7 +45,11 @@ public final class Prepared {
       Optional<TimeLimit> expiry,
       Travel travel) {}
 
-  /** What a plan depends on. Schemas are equal only if they are the same object. */
+  /**
+   * What a plan depends on. Schemas are equal only if they are the same object.
+   *
+   * @param rewrite the setting {@code isochrone.rewrite}, which lets the planner rewrite queries
+   */
   record Basis(
       Schema schema,
       List<String> searchPath,
@@ -128,7 +136,7 @@ public final class Prepared {
     return !plan.locks().isEmpty() || parsed().statement() instanceof Control.Execute;
   }
 
-  /** See {@link Command#isOneRead}. */
+  /** Whether it only gets rows by their keys, once. */
   boolean isOneRead() {
     return plan.isOneRead();
   }

@@ -34,9 +34,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The puts and deletions of one table that only their session sees, sorted by key. Not thread-safe.
  *
- * <p>This is a log-structured merge tree. A write becomes a {@code Cell} in the memtable. When the
- * {@code Scratch} is short of memory, the memtable is flushed to a {@code SortedRun} in temporary
- * files, and runs are merged from time to time.
+ * <p>This is a log-structured merge tree. A write becomes a {@code Cell} in the memtable. All such
+ * tables of a session share a {@code Scratch}, which limits their memory and numbers their writes.
+ * When it is short of memory, the memtable is flushed to a {@code SortedRun} in temporary files,
+ * and runs are merged from time to time. Cells are ordered by key, and within a key from the newest
+ * to the oldest.
  *
  * <p>Each write has a sequence number. A <b>mark</b> is such a number, and names the state after
  * that write. A read takes a mark, and ignores later writes. A rollback to a mark records the
@@ -70,10 +72,14 @@ public final class PrivateRows {
 
   /** The sequence numbers that were rolled back. */
   private final RangeSet<Long> undone = TreeRangeSet.create();
-  /** The sequence number of the first write; {@code Scratch.NEWEST} if there is none. */
+  /**
+   * The sequence number of the first write; {@code Scratch.NEWEST}, which is {@code
+   * Long.MAX_VALUE}, if there is none.
+   */
   private long firstWrite = Scratch.NEWEST;
   private long lastWrite;
   private long memoryBytes;
+  /** The size after the last {@code compact}. */
   private long compactedBytes;
   private long readsSinceFlush;
   private int largestBlockBytes;

@@ -9,6 +9,10 @@ import java.util.function.Supplier;
  * What a running write must know of the statements that its triggers and functions run. It tracks
  * whether such a nested statement has edited the write's table, and whether a nested statement may
  * move rows to other homes.
+ *
+ * <p>In a table with homes by row, the home is part of a row's stored key, so a move changes that
+ * key. A statement <b>needs its keys</b> while it may still lock or write rows by the keys that it
+ * has read. It would miss a row that a nested statement has moved.
  */
 public final class Nesting {
   /** For each table id, the highest number of a statement that has updated or deleted its rows. */
@@ -76,6 +80,10 @@ public final class Nesting {
     skips++;
   }
 
+  /**
+   * The number of skipped rows so far. An update compares it before and after its work: if it has
+   * skipped a row, and a nested statement has edited its table, it fails.
+   */
   public long skips() {
     return skips;
   }

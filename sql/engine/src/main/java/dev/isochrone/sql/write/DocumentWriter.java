@@ -56,7 +56,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes rows that are given as keys and documents, as in requests of gRPC, to tables that SQL has
  * defined. It applies SQL's defaults, constraints, triggers and indexes. Like a {@link RowWriter},
- * it serves one statement.
+ * it serves one statement, which ends with {@code finish}.
+ *
+ * <p>A global table stores each row once in each of its homes, under keys that differ in the home's
+ * name. This class calls those keys the row's <b>replicas</b>; they are unrelated to the replicas
+ * of a partition. A value that does not fit its row is stored in further rows, its <b>chunks</b>,
+ * and the document has a reference in its place.
  */
 public final class DocumentWriter {
   private final Library library;
@@ -169,6 +174,10 @@ public final class DocumentWriter {
     return HomeKeys.replicas(table(spec), key).stream().filter(each -> !each.equals(key)).toList();
   }
 
+  /**
+   * Checks a row against the table's rules, and that its columns encode to the given key again.
+   * Returns the row.
+   */
   @CanIgnoreReturnValue
   private @Nullable Object[] check(Table table, Key key, @Nullable Object[] row) {
     RowChecks.of(library, context, table).check(null, row, context);
@@ -232,11 +241,18 @@ public final class DocumentWriter {
     writer.delete(table, rows);
   }
 
+  /**
+   * Locks those of the rows that background work, such as expiry, can delete without waiting for
+   * their writers. It leaves out rows whose deletion a foreign key forbids.
+   */
   public Deletable lockDeletable(TableSpec spec, Collection<Key> keys) {
     return Deletable.lock(context, table(spec), keys);
   }
 
-  /** See {@link RowWriter#finish}. */
+  /**
+   * Ends the statement: runs the actions of foreign keys, and the checks and triggers that are not
+   * deferred.
+   */
   public void finish() {
     writer.finish();
   }

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.function.IntBinaryOperator;
 import java.util.stream.Stream;
 
-/** The functions and operators of bit strings. */
+/**
+ * The functions and operators of bit strings. A value is a Java string of the characters 0 and 1.
+ * Each definition begins with its signature in SQL: the name, the argument types and the result
+ * type.
+ */
 final class BitFunctions {
   private BitFunctions() {}
 
@@ -24,6 +28,7 @@ final class BitFunctions {
     o.add("bit_count(bit) int8", (String a) -> (long) CharMatcher.is('1').countIn(a));
     o.add("get_bit(bit, int4) int4", (String a, Long n) -> a.charAt(index(a, n)) == '1' ? 1L : 0L);
     o.add("set_bit(bit, int4, int4) bit", BitFunctions::set);
+    // PostgreSQL has these, and Isochrone lacks them. A call fails as not supported.
     List.of("substring(bit, int4)", "substring(bit, int4, int4)", "position(bit, bit)")
         .forEach(o::lacking);
   }

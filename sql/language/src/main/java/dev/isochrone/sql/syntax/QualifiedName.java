@@ -5,6 +5,7 @@ import java.util.Optional;
 /**
  * The name of a table, type or function, folded to lower case unless it was quoted.
  *
+ * @param at the index of its first character in the SQL text, for error messages
  * @param isOnly whether {@code ONLY} stands before the name of a table
  */
 public record QualifiedName(int at, Optional<String> schema, String name, boolean isOnly) {

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * The type of a pattern, such as {@code jsonpath}. It has no comparisons, and its binary form is a
- * version number and the text.
+ * Converts the values of a pattern type, such as {@code jsonpath} or {@code lquery}. Their binary
+ * form is a version number and the text. SQL has no comparisons for these types; {@code compare}
+ * only orders their texts.
  */
 record PatternCodec(Function<String, TextValue> parser) implements Codec<TextValue> {
   @Override

@@ -2,7 +2,10 @@ package dev.isochrone.sql.pgwire;
 
 import dev.isochrone.sql.error.SqlException;
 
-/** An error that ends the connection, after the client was told. */
+/**
+ * An error that ends the connection. The connection's thread catches it, tells the client the
+ * error, and then closes the connection.
+ */
 final class FatalException extends RuntimeException {
   private final SqlException error;
 

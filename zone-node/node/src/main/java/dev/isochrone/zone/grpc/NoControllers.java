@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The link of a cluster without controllers: commands are refused, and nothing changes. */
+/**
+ * Stands in for a node's connection to the controllers, in a cluster that has none. Calls are
+ * refused, the directory never changes, and the checks of the region lease and of being in service
+ * always pass.
+ */
 final class NoControllers implements ControllerLink {
   @Override
   public boolean hasControllers() {

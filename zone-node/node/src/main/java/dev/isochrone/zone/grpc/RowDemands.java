@@ -65,8 +65,8 @@ import java.util.stream.Stream;
  */
 public record RowDemands(Directory directory, PhysicalClock clock) {
   /**
-   * How far back a caller may read without the action {@code history}. Further reads at the moment
-   * of a snapshot need that, and a transaction can read as far back.
+   * How far back a caller may read without the action {@code history}. A caller needs such reads to
+   * read more rows at the moment of a snapshot, and a transaction can read as far back anyway.
    */
   private static final Duration RECENT = Duration.ofMinutes(5);
 

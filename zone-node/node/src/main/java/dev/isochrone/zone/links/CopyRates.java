@@ -6,11 +6,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Estimates how long a partition's copies of all rows still take. Thread-safe. */
+/**
+ * Estimates how long a partition's <b>copies of all rows</b> still take. A peer that is new, or
+ * lacks changes that the outbox no longer has, gets such a copy: the partition sends it each of its
+ * rows. Thread-safe.
+ */
 final class CopyRates {
   /**
    * When a copy was first seen running, and how many rows it had copied then. The copy is
-   * identified by {@code begin}.
+   * identified by {@code begin}, the last sequence of the outbox when it began.
    */
   private record Start(long begin, long rows, long nanos) {}
 

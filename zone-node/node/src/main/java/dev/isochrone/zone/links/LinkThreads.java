@@ -15,10 +15,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Starts the threads of links, each of which runs one {@link LinkLoop}. A <b>unit of work</b> is
- * one run of the {@link ResponseBatch}, such as applying a log entry. All tasks that are posted in
- * one unit wake their loop only once. The loop runs them in one unit too, so that their messages
- * and proposals leave together. Thread-safe.
+ * Starts the threads of links, each of which runs one {@link LinkLoop}: a queue of tasks that run
+ * one at a time, in order. Thread-safe.
+ *
+ * <p>A thread can do a <b>unit of work</b>, such as applying a log entry, within the {@link
+ * ResponseBatch}. That holds deferred actions back until the unit ends, and runs each only once. So
+ * all tasks that are posted in one unit wake their loop only once. The loop runs them in one unit
+ * too, so that their messages and proposals leave together.
  */
 public final class LinkThreads implements AutoCloseable {
   private final ResponseBatch units;

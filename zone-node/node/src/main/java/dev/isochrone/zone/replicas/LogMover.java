@@ -49,6 +49,12 @@ import org.slf4j.LoggerFactory;
  * Carries out this node's part in the changes of the layout that the region directory plans: moves
  * and divisions of logs, splits and merges. It also spreads leaders.
  *
+ * <p>Several partitions can share one Raft log, which has the number of its first partition. A
+ * <b>division</b> gives some of them a log of their own. A split creates a <b>child</b> partition.
+ * From format level 4 on, it does so by a <b>fork</b>: each member takes the child's rows from its
+ * own files of the parent. A child that has no rows on this node, for example because the node has
+ * missed the fork, is an <b>orphan</b>.
+ *
  * <p>A <b>move</b> gives a log other nodes. Its <b>target</b> is the nodes that shall store the
  * log, and its <b>hosts</b> are all nodes that may be members until the move ends. For example, a
  * log moves from {a, b, c} to {a, b, d}:
@@ -158,6 +164,10 @@ public final class LogMover implements AutoCloseable {
     quiet.after(!region.moves().isEmpty());
   }
 
+  /**
+   * Advances the region's split or merge. The directory lists it as a move of the parent's log.
+   * Once it is prepared, this node reports the end of that move, and the slots change hands.
+   */
   private void splitOrMerge(RegionEntry region) {
     splits.run(region, work);
     splits
@@ -268,7 +278,7 @@ public final class LogMover implements AutoCloseable {
 
   /**
    * Takes the next step of a division. The log's members change only after the division, because
-   * they found the next group.
+   * they become the first members of the new log's group.
    */
   private void divide(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions)
       throws IOException {

@@ -40,6 +40,7 @@ import java.util.function.IntSupplier;
  * request. Thread-safe; never blocks. No future that it returns completes exceptionally.
  */
 public final class RowWrites {
+  /** The staleness that the answer to a write reports. */
   private static final Optional<Duration> FRESH = Optional.of(Duration.ZERO);
 
   private final RowRouter router;
@@ -131,7 +132,10 @@ public final class RowWrites {
     return writeOrForward(located.get(0), LocatedRow.places(located), request, deadline);
   }
 
-  /** A restore writes chunks, whose keys earlier releases can't decode. */
+  /**
+   * Refuses the key of a chunk, a row with a piece of a large value, until the cluster is upgraded.
+   * A restore writes chunks, and earlier releases can't decode their keys.
+   */
   private Outcome<LocatedRow> admitKey(LocatedRow row) {
     return (row.place().key().isChunk() && !FormatFeature.LARGE_VALUES.isOn(formatLevel.getAsInt()))
         ? Outcome.refused(
@@ -141,6 +145,16 @@ public final class RowWrites {
         : Outcome.done(row);
   }
 
+  /**
+   * Checks a write, and then proposes it if this node leads its partition. Otherwise it redirects
+   * the caller or forwards the request.
+   *
+   * <p>A client whose write had an unknown outcome when the rows moved away repeats it at their
+   * <b>former home</b>. There the write passes through the log with a home version that is frozen,
+   * so it can't take effect. It only finds out whether an earlier attempt did.
+   *
+   * @param first the first row, by which the whole write is routed
+   */
   private CompletableFuture<Outcome<WriteAnswer>> writeOrForward(
       LocatedRow first, List<RowPlace> places, WriteRequest request, TimeLimit deadline) {
     RequestHeader header = request.header();
@@ -149,7 +163,9 @@ public final class RowWrites {
         isAtFormerHome ? FormerHomeWrites.asRouted(router.localRegion(), first, header) : first;
     Region home = row.home().region();
     Optional<PartitionReplica> leader = router.localLeader(row, home);
-    // Only the leader may tell a client to divide a block, because it also refuses late attempts.
+    // A block is a write whose rows share a partition, but not a partition key. If the check
+    // refuses a block, the client divides it. Only the leader may cause that, because it also
+    // refuses late attempts.
     Optional<Refusal> refusal =
         request.isBlock() && header.noForward() && leader.isEmpty()
             ? Optional.empty()
@@ -183,6 +199,12 @@ public final class RowWrites {
         .thenApply(written -> answer(row, header, written, isAtFormerHome));
   }
 
+  /**
+   * Builds the answer to a write that the log has decided. It checks that the region's lease still
+   * held after the write. It decrypts (opens) the current row that the refusal of a failed
+   * condition contains, if that row belongs to a subject. At a former home, the refusal for the
+   * frozen home version becomes "never written".
+   */
   private Outcome<WriteAnswer> answer(
       LocatedRow row, RequestHeader header, Outcome<Version> written, boolean isAtFormerHome) {
     Outcome<Version> outcome = fenced.afterWrite(row, written);

@@ -5,10 +5,12 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 
 /**
- * One encoding of a command.
+ * One encoding of a command of a partition's log: the number that marks it, and how to read it. A
+ * command can have several encodings, and each is a kind of its own.
  *
- * @param number the first byte of the command; unique among all families
+ * @param number the first byte of the command; unique among all commands
  * @param name as tools print it; the encodings of one command share it
+ * @param reader decodes the body that follows the number and the length
  */
 public record CommandKind(int number, String name, ByteReader.Decoder<Command> reader) {
 

@@ -16,8 +16,9 @@ import java.util.SortedMap;
 
 /**
  * The state of a partition while a command is applied, with the effects of the entry's earlier
- * commands. Handlers read the parts of other families here, and never change them. Only the apply
- * thread may use it.
+ * commands. Commands come in families, such as those of rows, transactions and splits, and each
+ * family's handler owns a part of the partition's metadata. A handler reads the parts of the other
+ * families here, and never changes them. Only the apply thread may use it.
  */
 public interface StateView {
 
@@ -36,23 +37,36 @@ public interface StateView {
   /** The closed timestamp, including the present entry's. */
   HlcTimestamp closed();
 
+  /** Which partition this is, and which slots it owns; empty until the log has set that. */
   Optional<PartitionIdentity> identity();
 
+  /** By table id, the rule by which the table's writes must be routed. */
   SortedMap<Integer, ActiveRule> rules();
 
+  /** For each peer, how far it has acknowledged the outbox. */
   SortedMap<Origin, PeerProgress> peers();
 
+  /** The regions that are leaving the cluster, are lost, or were removed. */
   Departures departures();
 
   Freeze freeze();
 
+  /** Whether the partition may have lost changes by a start from older disks. */
   Lineage lineage();
 
+  /** The state of the partition's splits and merges. */
   SplitProgress split();
 
+  /**
+   * What the partition remembers of the deleted rows that it has removed from tables with siblings.
+   */
   ForgottenDeletions forgotten();
 
-  /** Whether the partition has a prepare, a verdict or an intent. */
+  /**
+   * Whether the partition keeps anything of a transaction in two-phase commit: its prepared writes,
+   * the record that it has committed (a verdict), its writes for a possible heir (an intent), or a
+   * promise.
+   */
   boolean hasTransactions();
 
   boolean hasPrepares();

@@ -67,6 +67,9 @@ record CopiesService(Gateway gateway, LocalReplicas replicas, ComparisonThreads 
     Directory directory = gateway.directory();
     RestorePage.Query query = CopiesWire.fromProto(request, directory).orThrow();
     PartitionReplica leader = leader(request.getSubject());
+    // Both regions must know the same number of removed regions. Otherwise they disagree about
+    // which partition is responsible for a removed region's rows. The method copies makes the same
+    // check.
     if (RowScope.countRemoved(directory.departures()) != request.getSubject().getRemovedRegions()) {
       throw RowScope.CHANGING.asException();
     }

@@ -22,7 +22,8 @@ public interface DefinedWrites {
    * checked before.
    *
    * @param isMerge whether the request's fields are added to those of the row
-   * @param isByColumn see {@link RowViews#isByColumn}
+   * @param isByColumn whether the request names SQL's columns instead of the stored fields, as
+   * {@link RowViews#isByColumn} decides. The two can differ, for example after a column was renamed
    */
   CompletableFuture<Outcome<WriteAnswer>> write(
       Caller caller,
@@ -39,7 +40,10 @@ public interface DefinedWrites {
    */
   record Expired(int deleted, int referenced) {}
 
-  /** Deletes the rows that still have these versions, in one transaction. It skips locked rows. */
+  /**
+   * Deletes rows whose time to live has ended, if they still have these versions, in one
+   * transaction. It skips locked rows.
+   */
   CompletableFuture<Outcome<Expired>> expire(
       TableSpec table, Map<Key, Version> rows, TimeLimit deadline);
 }

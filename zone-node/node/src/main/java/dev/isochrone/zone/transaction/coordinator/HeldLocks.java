@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator's record of the row locks that leaders have granted to one transaction. It sends
- * the calls that take and release locks, and lists the locks for a new leader. Thread-safe.
+ * the calls that take and release locks. Thread-safe.
+ *
+ * <p>A leader keeps row locks only in memory. So a new leader <b>collects</b> them: it asks the
+ * coordinators which locks they hold in its slots, and {@code list} answers.
  *
  * <p>Each new or stronger lock on a row is a <b>grant</b>. Grants are kept in order, and a
  * <b>mark</b> is their number at some moment. So {@code ROLLBACK TO} can give back the grants after
@@ -92,6 +95,10 @@ final class HeldLocks {
     this.leaders = leaders;
   }
 
+  /**
+   * Makes the commit depend on table or advisory locks, which are leases and can expire. The commit
+   * runs the check through {@code checkLease}, and fails if it returns a refusal.
+   */
   void requireLease(Supplier<Optional<Refusal>> check) {
     lease = Optional.of(check);
   }
@@ -143,8 +150,9 @@ final class HeldLocks {
 
   /**
    * Asks a leader for the locks of one batch. Answers with {@link Reply.Locked}, or with {@link
-   * Reply.Waiting} after {@code patience}. It asks again only if a new leader has collected this
-   * node's locks during the call.
+   * Reply.Waiting} after {@code patience}. With a patience of zero, the leader <b>skips</b> the
+   * rows that others have locked: it does not grant them, and lists them in its reply. This method
+   * asks again only if a new leader has collected this node's locks during the call.
    */
   Step<Reply> acquire(
       Routes.Batch batch, LockRequest request, Duration patience, TimeLimit deadline) {
@@ -315,7 +323,10 @@ final class HeldLocks {
     return local.isEmpty() ? Step.OK : Step.all(local.stream());
   }
 
-  /** Reminds the other regions in which the transaction has locks; see {@code NewLeaders.visit}. */
+  /**
+   * Tells the other regions in which the transaction has locks that this node holds locks there, so
+   * that their new leaders collect from it. Call it regularly.
+   */
   void visitLeaders() {
     asked.forEach(partition -> leaders.visit(partition.origin(), id));
   }

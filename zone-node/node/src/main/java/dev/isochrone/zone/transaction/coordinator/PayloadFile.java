@@ -31,6 +31,7 @@ final class PayloadFile {
 
   @GuardedBy("this") private @Nullable TemporaryFile file;
 
+  /** Whether anything was ever spilled. Until then, no read needs a thread of {@code disk}. */
   private volatile boolean isUsed;
   private volatile boolean isClosed;
 

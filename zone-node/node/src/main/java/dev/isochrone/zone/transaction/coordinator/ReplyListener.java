@@ -5,7 +5,11 @@ import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import java.time.Duration;
 
-/** Learns of the answered calls of a transaction, on any thread. It must not block. */
+/**
+ * Learns of each call that a transaction's coordinator has sent to a partition's leader, once it is
+ * answered. {@code EXPLAIN ANALYZE} counts the calls this way. It runs on any thread, and must not
+ * block.
+ */
 @FunctionalInterface
 public interface ReplyListener {
   void onReply(Region from, Call call, Reply reply, Duration waited);

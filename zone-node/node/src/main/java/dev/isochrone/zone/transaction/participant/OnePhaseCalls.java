@@ -26,9 +26,13 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Serves the commits that take one log entry, on the leaders of this node: a write in one
- * partition, or a joint write in several partitions that share a Raft log. Thread-safe; blocks only
- * a {@link WaitingThread}.
+ * Serves the commits of transactions that take one log entry, on the leaders of this node: a write
+ * in one partition, or a <b>joint write</b> in several partitions that share a Raft log. Each
+ * partition has its <b>share</b> of a joint write's rows. Thread-safe; blocks only a {@link
+ * WaitingThread}, a thread that would otherwise just wait for this request.
+ *
+ * <p>Two unrelated fences occur here. {@code checkFences} refuses a writer whose gateway did not
+ * know of a lock on the table. {@code checkFence} tests that the region's lease still holds.
  */
 record OnePhaseCalls(
     Homes homes,
@@ -97,6 +101,10 @@ record OnePhaseCalls(
     return locked;
   }
 
+  /**
+   * Moves the clock so that the write gets a later time than this one. Refuses if the time is too
+   * far ahead of this node's clock.
+   */
   private void moveClockPast(HlcTimestamp time) throws RefusedException {
     if (time.isAfter(clock.latest())
         && clock.observe(new ClockReading(time)) instanceof ObserveResult.TooFarAhead) {
@@ -104,6 +112,10 @@ record OnePhaseCalls(
     }
   }
 
+  /**
+   * Releases the locks of an applied write, and answers. If the region may have been failed over
+   * meanwhile, the answer is that the outcome is unknown.
+   */
   private Step<Reply> written(TransactionId owner, HlcTimestamp at, Routes routes) {
     lockCalls.locks().release(owner);
     return homes.checkFence(routes).isPresent()

@@ -52,7 +52,7 @@ import java.util.function.IntFunction;
 
 /**
  * Reads the rows of a partition as of a transaction's snapshot, on its leader. Thread-safe; blocks
- * only a {@link WaitingThread}.
+ * only a {@link WaitingThread}, a thread that would otherwise just wait for this request.
  *
  * <p>Before it reads, the leader makes sure that no version can still appear at or below that time,
  * here or at a later home ({@code open}):
@@ -68,6 +68,10 @@ import java.util.function.IntFunction;
  * <p>The leader may read at a later time than it was asked for: if the rows came here later, if
  * history does not reach back, or if the time falls into a cut or patch. The reply names the time,
  * and the coordinator then moves its snapshot.
+ *
+ * <p>A staged commit writes its patch row by row, but all of it must appear at one moment, its
+ * <b>publication</b>. Before that, the commit <b>seals</b> the table, which stops strong reads. A
+ * range <b>by tuple</b> is ordered by primary key across slots; other ranges are ordered by slot.
  */
 public record SnapshotReads(
     Homes homes, LocalReplicas replicas, TransactionEnvironment environment) {
@@ -102,9 +106,11 @@ public record SnapshotReads(
   }
 
   /**
-   * The first rows of a range, and the last key that was read if others follow.
+   * The first rows of a range.
    *
-   * @param lastDeletion covers the tombstones that the page leaves out
+   * @param cutAfter the last key that was read, if others follow; unrelated to the cut of a
+   * failover
+   * @param lastDeletion a time at or after those of the tombstones that the page leaves out
    */
   record Page(List<KeyedRow> rows, Optional<StoredKey> cutAfter, HlcTimestamp lastDeletion) {}
 
@@ -136,6 +142,10 @@ public record SnapshotReads(
                 : onDiskThread(() -> answer(leader, scan, view)));
   }
 
+  /**
+   * Confirms that a transaction's earlier reads would find the same at a later time, so that its
+   * snapshot can move there. Refuses if a row or range has changed.
+   */
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
     List<StoredKey> keys = recheck.rows().stream().map(Mutation::key).toList();
     List<Call.Range> ranges = recheck.ranges().stream().map(Call.RangeRead::range).toList();
@@ -167,6 +177,8 @@ public record SnapshotReads(
    * because one confirmation of the leader holds for all of them.
    */
   private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
+    // The time must also cover the last step of any staged commit or load, such as a seal or
+    // publication.
     HlcTimestamp at =
         atLeast
             .max(leader.lastChange())

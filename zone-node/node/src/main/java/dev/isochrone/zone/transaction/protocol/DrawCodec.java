@@ -5,7 +5,12 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.request.ValuePool;
 
-/** Encodes the draws of sequences. */
+/**
+ * Encodes the call by which a node takes, or <b>draws</b>, values of a SQL sequence, and the reply.
+ * The leader of the sequence's counter row keeps a pool of reserved values in memory. A draw can
+ * first offer further reserved values to that pool, and then takes up to {@code count} values from
+ * it.
+ */
 final class DrawCodec {
   private DrawCodec() {}
 

@@ -16,10 +16,22 @@ import dev.isochrone.zone.store.record.Lineage;
 import java.util.List;
 
 /**
- * Commands that detect and repair a loss: the disks of a partition went back in time, and lack
- * changes that other regions have. A <b>position</b> is the number by which peers know a change of
- * the outbox, and a loss is named by the position of the peer that has revealed it. A <b>gap</b> is
- * a span of time that the log has skipped; see {@link TimeGaps}.
+ * Commands that detect and repair a <b>loss</b>: a partition has started from older disks, and
+ * lacks changes that it had already sent to other regions. For example, its outbox now ends at
+ * change 80, but us-east has applied it up to 100.
+ *
+ * <p>A <b>position</b> is the number by which peers know a change of the outbox. A loss is named by
+ * the position of the peer that has revealed it, here 100.
+ *
+ * <p>A <b>gap</b> is a span of time in which the log has closed no timestamp, for example because
+ * it was stopped; see {@link TimeGaps}. A peer's frontier is always a time that the log once
+ * closed, so a frontier inside a gap reveals a loss. A gap is <b>unverified</b> until the frontiers
+ * of all peers have been compared with it.
+ *
+ * <p>{@code Started} and {@code Unverified} keep the list of unverified gaps. {@code ChangesLost}
+ * or {@code RolledBack} records a loss. {@code Restore} brings rows back from other regions, and
+ * {@code EndRestore} then ends the loss. With {@code AcceptLoss}, an operator lets the partition go
+ * on.
  */
 public sealed interface LossCommand extends Command {
 
@@ -123,9 +135,9 @@ public sealed interface LossCommand extends Command {
   }
 
   /**
-   * Names the time at which the leader's replica was opened. If the log skips that time with this
-   * entry, the log has been stopped, and the gap is unverified until all peers were compared with
-   * it.
+   * Names the time at which the leader's replica was opened. If that time lies between the log's
+   * previous closed timestamp and this entry's, the log has been stopped. Apply then records that
+   * span as an unverified gap.
    */
   record Started(HlcTimestamp at) implements LossCommand {
 
@@ -204,10 +216,10 @@ public sealed interface LossCommand extends Command {
 
   /**
    * Ends the loss at this position. Every peer gets a copy of all rows, because it may lack some
-   * that came back from another one.
+   * that came back from another peer.
    *
-   * @param layoutVersion of the slots that were restored; without effect if a merge has added
-   *     others
+   * @param layoutVersion the layout version of the slots that were restored. The command has no
+   * effect if a merge of partitions has added other slots since
    */
   record EndRestore(long position, long layoutVersion) implements LossCommand {
 

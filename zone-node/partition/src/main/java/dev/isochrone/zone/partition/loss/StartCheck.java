@@ -11,16 +11,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a leader holds back after a start of its log, because the disks may be older ones. A log has
- * started if a replica was opened while no leader closed time, so that the opening lies in one of
- * the log's {@link TimeGaps}. A peer <b>verifies</b> the start when its link opens with a frontier
- * outside these gaps, which shows that the peer has nothing that the disks lack. Pure.
+ * What a leader holds back after a start of its log, because the disks may be older ones. Pure.
+ *
+ * <p>While a log is stopped, it closes no timestamps. That leaves a <b>gap</b> in its times ({@link
+ * TimeGaps}). So a log has started if a replica was opened within a gap. A peer's frontier is
+ * always a time that the log once closed. A frontier inside a gap thus shows that the disks have
+ * lost entries. A peer <b>verifies</b> the start when its link opens with a frontier outside the
+ * gaps, which shows that the peer has nothing that the disks lack. Until then the peer is
+ * <b>unheard</b>, and the gap is stored in the partition's <b>lineage</b>, its record of possible
+ * losses.
  *
  * <pre>
  *   until all peers have verified the start    no split, merge, removal or late changes; the lineage keeps
  *                                              the gap, and links withhold the freeze
  *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
+ *
+ * <p>Idle notices are the messages, outside the log, by which a leader tells that nothing new was
+ * written.
  *
  * <p>A peer that is failed over is not awaited. If only that peer has the lost writes, its link
  * shows that when it returns, and the log restores them then.

@@ -14,7 +14,10 @@ import dev.isochrone.zone.store.record.RuleCodec;
 import dev.isochrone.zone.store.record.SplitProgressCodec;
 import java.util.List;
 
-/** Commands that give a partition its identity and its tables. */
+/**
+ * Commands in a partition's log that give the partition its identity (its id and slots) and its
+ * tables. Apply can't read the directory, so these facts come through the log.
+ */
 public sealed interface PreambleCommand extends Command {
 
   List<CommandKind> KINDS = List.of(Init.KIND, Rule.KIND);
@@ -51,7 +54,11 @@ public sealed interface PreambleCommand extends Command {
     }
   }
 
-  /** Sets a table's routing rule. Later writes to the table must be routed by it. */
+  /**
+   * Sets a table's rule: the version of the placement by which its writes must be routed, and how
+   * they are merged. Each write names the version that has routed it, and apply refuses outdated
+   * ones.
+   */
   record Rule(ActiveRule rule) implements PreambleCommand {
 
     private static final CommandKind KIND =

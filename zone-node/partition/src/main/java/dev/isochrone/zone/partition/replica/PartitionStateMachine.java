@@ -35,7 +35,12 @@ import org.jspecify.annotations.Nullable;
  * The replicated state machine of a partition: assigns timestamps to entries as the leader appends
  * them, applies entries in order, completes the callers' futures and notifies one listener. Only
  * the log's threads may call it, except for {@link #setListener}, {@link #metadata}, {@link
- * #lastChange} and {@link #peerWaits}.
+ * #lastChange} and the methods that are marked as thread-safe.
+ *
+ * <p>Several partitions can share one Raft log, and each applies only its own entries. A <b>joint
+ * write</b> is one such entry that commits a transaction in several of them; each partition has a
+ * <b>share</b> of its rows. The <b>announced</b> state is the outbox position and closed timestamp
+ * that may be sent to peers.
  */
 final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatch> {
   private static final int ENTRIES_OF_OTHERS_MAX = 16_384;
@@ -104,7 +109,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return lastChange.max(metadata().parts().freeze().at()).max(metadata().parts().split().since());
   }
 
-  /** Thread-safe. */
+  /** When this replica last got rows that another partition or region had served. Thread-safe. */
   RowArrivals arrivals() {
     return state.arrivals();
   }
@@ -114,12 +119,15 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return state.transactions();
   }
 
-  /** Thread-safe. */
+  /** Makes sure that the checks of a joint write still hold when it is appended. Thread-safe. */
   JointChecks jointChecks() {
     return jointChecks;
   }
 
-  /** See {@link PartitionState#validate}. */
+  /**
+   * Checks this partition's share of a joint write against the applied state. Thread-safe; waits
+   * for the disk.
+   */
   Optional<Refusal> validate(SessionSequence session, List<Mutation> share) {
     return state.validate(session, share);
   }
@@ -129,7 +137,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return lockWaits;
   }
 
-  /** Thread-safe. */
+  /** Whether the replica needs its periodic work, or is idle. Thread-safe. */
   Activity activity() {
     return activity;
   }
@@ -139,7 +147,10 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return openedAt;
   }
 
-  /** Thread-safe. */
+  /**
+   * The spans of time in which the log has closed no timestamp. A peer's frontier within one
+   * reveals older disks. Thread-safe.
+   */
   TimeGaps timeGaps() {
     return timeGaps;
   }
@@ -160,6 +171,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
+    // The number of the encryption key of this entry. The node must know which keys, or plaintext
+    // rows, its disk may have.
     int key = LogEntryCodec.keyOf(entry);
     LogEntry decoded = batch == null || batch.isShared() ? decode(entry) : batch.logEntry();
     if (key != Keyring.PLAIN || decoded.mayHaveRows()) {
@@ -276,6 +289,10 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     unborn = finder;
   }
 
+  /**
+   * Gives the child of a split its first state from this partition's store, while apply runs the
+   * split. It does nothing unless the child waits for that state in the same log on this node.
+   */
   private void createChild(int partition, PartitionMetadata metadata) {
     if (unborn.apply(partition).orElse(null) instanceof PartitionStateMachine child) {
       try {
@@ -287,6 +304,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     }
   }
 
+  /** Continues from the metadata of a store whose content was just installed or inherited. */
   private void restart(PartitionMetadata stored) {
     state.restart(stored);
     timeGaps = TimeGaps.of(state.metadata(), timeGaps.start());

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 
 /**
  * What a partition had written and received at one log position. These changes contain all rows and
- * conflict records that it had at that position. A sweep notes the point when it reads rows, and
+ * conflict records that it had at that position.
+ *
+ * <p>A <b>sweep</b> removes expired data, such as old tombstones. It must wait while a change that
+ * is still on its way could bring a deleted row back. So it notes the point when it reads rows, and
  * removes the expired ones once all regions have passed the point.
  *
  * @param written the last sequence of the partition's outbox
@@ -59,6 +62,8 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
 
       Cursor cursor = metadata.parts().cursors().getOrDefault(from.getKey(), Cursor.NONE);
       boolean isRemoved = metadata.parts().departures().isRemoved(from.getKey().origin());
+      // The sender reports as settled the sequence up to which all its peers have applied its
+      // outbox.
       if (!isRemoved && cursor.settled() < from.getValue()) {
         return false;
       }

@@ -23,8 +23,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the cursors of one origin's partitions past changes that have no rows for this partition.
- * It needs the format feature {@code BUNDLED_LINKS}.
+ * A command in a partition's log that moves its cursors past another region's changes that have no
+ * rows for this partition. It needs the format feature {@code BUNDLED_LINKS}.
+ *
+ * <p>A partition has a cursor for each partition of the sending region, the origin. Each batch of
+ * changes is split into <b>parts</b> for the partitions that have rows in it. All others must still
+ * learn that the batch has passed. An {@code Advance} tells them for one sending partition.
  *
  * <p>All partitions of a log apply the same instance of this command, and most of them have equal
  * cursors. So the instance remembers the new cursors for each map of old ones, and the work is done

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Builds and reads the causal context of a version that an heir writes while it still lacks writes
- * of failed regions. Pure.
+ * of failed regions. A <b>causal context</b> has a time for some origins, and <b>covers</b> their
+ * versions up to that time: the writer had these versions. Pure.
  *
  * <p>For each failed region, the context has the time up to which the heir has that region's
  * versions of the row. Suppose that eu-west has the writes of the failed us-east up to 10:00, and
@@ -33,6 +34,7 @@ final class HeirContext {
    */
   static CausalContext of(
       StoredKey key, Version next, Optional<StoredRow> replaced, RoutingRules rules) {
+    // Only a row that has moved has a home epoch of FIRST or more.
     if (next.homeEpoch() < HomeVersions.FIRST || rules.freeze().failed().isEmpty()) {
       return CausalContext.EMPTY;
     }

@@ -23,7 +23,13 @@ import java.util.stream.Stream;
 
 /**
  * Reads the store of a partition that has given slots away, and makes the remaining steps of the
- * split or merge from it: those of the taker, and the parent's RELEASE. Blocks on the disk.
+ * split or merge from it. Blocks on the disk.
+ *
+ * <p>The <b>giver</b> is the parent in a split, and the child in a merge. It stops serving the
+ * slots with the log command GIVE. The other partition, the <b>taker</b>, then copies their entries
+ * through its own log, step by step ({@code adopt}). After a split, the parent also removes them
+ * from its store, with RELEASE steps ({@code release}). Each method takes the position at which its
+ * last step ended, which is empty at first.
  *
  * <p>Any replica of the giver can serve for this. All of them have the same rows, conflict records
  * and outbox changes for these slots, and their sessions know all writes of these rows.
@@ -47,7 +53,9 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
   public record Removal(SplitStep.Release step, Bytes upTo) {}
 
   /**
-   * The next step of the partition that takes the slots.
+   * The next step of the partition that takes the slots. While entries are left, the step copies
+   * some: {@code Adopt} in a split, {@code Absorb} in a merge. The last step lets the taker serve:
+   * {@code Begin} in a split, {@code Take} in a merge.
    *
    * @throws StoreException the store is damaged
    */

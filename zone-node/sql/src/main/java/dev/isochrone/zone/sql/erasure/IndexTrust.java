@@ -12,13 +12,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the past of an index matches the past of its table. An erasure can then find
- * deleted rows by their entries, and entries by their rows. In doubt the answer is no, and the
- * erasure scans.
+ * Decides whether the past of an index matches the past of its table. An erasure must hide the
+ * former versions of rows and of their index entries, as far back as the window of history reaches.
+ * If the two pasts match, it can find deleted rows by their entries, and entries by their rows. In
+ * doubt the answer is no, and the erasure scans.
  */
 final class IndexTrust {
   private final ErasureCalls calls;
   private final boolean isOn;
+  /** The ids of the erasure's tables, indexes included, that may have conflict records. */
   private final Supplier<Set<Integer>> withConflicts;
 
   IndexTrust(Cascade cascade) {

@@ -14,13 +14,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tells which versions in a view of history are hidden by a later erasure of their row. It reads
- * only blocks that have both an erasure and the row, each once. Not thread-safe.
+ * Tells which old versions of rows a reader of history must not see, because a later erasure of
+ * their row hides them. Not thread-safe.
+ *
+ * <p>History is an undo log. Each entry says what a row was until a greater version replaced it,
+ * and whether that version is an erasure. Written entries are in the blocks of segment files, and
+ * the newest ones are still buffered in memory. This class reads only blocks that have both an
+ * erasure and the row, each once.
  */
 final class Erasures {
   private final Segments segments;
   private final List<Segment> withErasures;
   private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
+  /** For each row, its greatest erasure among the entries that were read so far. */
   private final Map<StoredKey, Version> latest = new HashMap<>();
 
   /** The view must have the buffered entries of all rows that are asked for. */
@@ -34,7 +40,11 @@ final class Erasures {
     return hides(key, row.version());
   }
 
-  /** The old row of a multi-master entry, unless that or a later entry is an erasure. */
+  /**
+   * The old row of a multi-master entry, unless that or a later entry is an erasure. Such an entry
+   * is ordered by the time at which this region's copy changed, so the test uses a version just
+   * before that time.
+   */
   Optional<StoredRow> rowBefore(OldVersion entry) {
     Stamp justBefore =
         new Stamp(new HlcTimestamp(entry.until().packed() - 1), entry.greater().stamp().origin());

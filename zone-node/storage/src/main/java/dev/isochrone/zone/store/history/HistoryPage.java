@@ -15,9 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A part of a replica's history, for a {@link HistoryCopy}.
+ * A part of a replica's history, for a {@link HistoryCopy}. A replica that has got rows without
+ * their old versions, by an installed state, a split or a merge, fetches those versions page by
+ * page from another replica. History is a sequence of numbered segment files, which consist of
+ * blocks.
  *
- * @param floors of all tables, after the blocks were read
+ * @param floors by table id, the earliest moment from which the sender's history is complete. They
+ * are taken after the blocks were read, so they account for damage that this read has found
  * @param blocks each has entries of one table
  * @param next where the next page begins; empty after the last one
  */
@@ -43,7 +47,8 @@ public record HistoryPage(
 
   /**
    * Like {@code read(HistoryLog, Start)}, but the floors hold only for the rows that the replica
-   * had at the time {@code heldAt} of its log. They ignore the gaps of later merges.
+   * had at the time {@code heldAt} of its log. A later merge of partitions may have brought rows
+   * whose history the replica still lacks, and the floors ignore that.
    */
   public static HistoryPage read(HistoryLog log, Start start, HlcTimestamp heldAt)
       throws IOException {

@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The addresses of the rows that came to a memtable in sorted blocks. They keep that order, so they
- * need neither a hash index nor a sort. Not thread-safe.
+ * The addresses of the new rows that came to a memtable in sorted blocks. They keep that order, so
+ * they need neither a hash index nor a sort. An address is the place of a row in the memtable's
+ * {@code PackedRows}. Not thread-safe.
  */
 final class AppendedRows implements SortedIndex.Keys {
   private final PackedRows rows;
@@ -53,7 +54,10 @@ final class AppendedRows implements SortedIndex.Keys {
         : PackedRows.NONE;
   }
 
-  /** The rows of a range by slot, in ascending parts. Later blocks don't change these. */
+  /**
+   * The rows of a range of stored keys, which are ordered by slot. Each list ascends, and follows
+   * the one before it. Blocks that are added later don't change the lists.
+   */
   List<List<Long>> in(StoredKeyRange range) {
     List<List<Long>> parts = new ArrayList<>();
     if (!blocks.isEmpty() && !range.isEmpty()) {

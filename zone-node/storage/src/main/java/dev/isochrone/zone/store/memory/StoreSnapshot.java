@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of a store at one log position, while new entries are applied.
  *
+ * <p>A store has its older rows in an <b>engine</b> on disk, and its newer rows in memtables. The
+ * <b>active</b> memtable receives the writes. It is then <b>frozen</b>, and flushed to the engine.
+ * A <b>view</b> is the list of memtables at one moment.
+ *
  * <p>A snapshot consists of the memtables of one view, whose active memtable still receives writes,
  * and of an engine snapshot. The active memtable keeps the versions that newer entries replace;
  * {@link SnapshotTracker} explains why none is missed. The engine snapshot must not contain newer
@@ -37,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  * frozen meanwhile, it starts again. Therefore
  *
  * <ul>
- *   <li>no later entry is in the engine: it was put into that active memtable or a later one, and
- *       only frozen memtables are flushed;
- *   <li>no entry up to the position is missing: it is in that active memtable, in a frozen one of
- *       the view, or in one that had left the view before, when the engine already had it;
- *   <li>a row of a frozen memtable may also be in the engine. The memtables are read first, so each
- *       row is returned once, with its newest version.
+ * <li>no later entry is in the engine: it was put into that active memtable or a later one, and
+ * only frozen memtables are flushed;
+ * <li>no entry up to the position is missing: it is in that active memtable, in a frozen one of the
+ * view, or in one that had left the view before, when the engine already had it;
+ * <li>a row of a frozen memtable may also be in the engine. The memtables are read first, so each
+ * row is returned once, with its newest version.
  * </ul>
  *
  * <p>Not thread-safe. Close it soon: neither memory nor the engine can release what it reads. It
@@ -138,8 +142,9 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
-   * Like {@code rows(StoredKeyRange)}, in a direction. Each row of a range {@linkplain
-   * StoredKeyRange#isByTuple by tuple} costs as much as a get.
+   * Like {@code rows(StoredKeyRange)}, in a direction. A range {@linkplain StoredKeyRange#isByTuple
+   * by tuple} is ordered by primary key across all slots, and each of its rows costs as much as a
+   * get.
    */
   public Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction) {
     return rows(range, direction, /* fillsCache= */ false);
@@ -147,7 +152,7 @@ public final class StoreSnapshot implements AutoCloseable {
 
   Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction, boolean fillsCache) {
     requireOpen();
-    // The rows of a cleared table stay until the next flush.
+    // A dropped table is finally cleared, but its rows stay in the store until the next flush.
     if (range.isInOneTable() && metadata.isCleared(range.tableId())) {
       return Collections.emptyIterator();
     }

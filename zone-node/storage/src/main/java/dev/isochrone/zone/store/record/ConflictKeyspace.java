@@ -9,7 +9,10 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import java.util.Optional;
 
-/** Conflict records by their id. */
+/**
+ * The part of a partition's store that has its conflict records, keyed by their ids. An id includes
+ * the stored key of its row.
+ */
 public final class ConflictKeyspace extends RecordKeyspace {
   ConflictKeyspace() {}
 
@@ -45,7 +48,8 @@ public final class ConflictKeyspace extends RecordKeyspace {
 
   /**
    * An undecided record is a hidden note that another region's version may turn out to be lost.
-   * Other regions don't have it, so it is not part of the digest.
+   * Other regions don't have it, so it is not part of the digest, the checksum over the partition's
+   * rows and conflict records.
    */
   @Override
   protected boolean isInDigest(StoredRecord record) {

@@ -100,7 +100,10 @@ final class Block {
     return bounds.length / STRIDE;
   }
 
-  /** Returns the number of earlier calls. Racing threads may count as one. */
+  /**
+   * Counts a hit in the block cache, and returns the number of earlier hits. Racing threads may
+   * count as one.
+   */
   int countHit() {
     return hits++;
   }
@@ -122,8 +125,9 @@ final class Block {
   }
 
   /**
-   * Passes the row at a position to a reader. The key is copied without its first byte, the
-   * {@linkplain RunKeys kind}, which is in the shared prefix unless that is empty.
+   * Passes the row at a position to a reader. In a run, the first byte of a key is its {@linkplain
+   * RunKeys kind}, which tells rows from other entries, and the row's stored key follows. So the
+   * key is copied without that byte, which is in the shared prefix unless that is empty.
    */
   <T> T row(int position, RowReader<T> reader) {
     int at = STRIDE * position;

@@ -43,7 +43,10 @@ final class BlockCompression {
     }
   }
 
-  /** Returns the block's length and its frame; empty unless that saves a third. */
+  /**
+   * Returns the block's length (4 bytes), followed by its compressed bytes as one Zstandard frame.
+   * Empty unless that saves a third, and if the library can't be loaded.
+   */
   static Optional<Bytes> compress(byte[] block, int from, int blockBytes) {
     if (!IS_AVAILABLE) {
       return Optional.empty();
@@ -61,6 +64,11 @@ final class BlockCompression {
             new ByteWriter(Integer.BYTES + length).u32(blockBytes).raw(frame, 0, length).toBytes());
   }
 
+  /**
+   * Reverses {@code compress}.
+   *
+   * @param room returns an array of at least the given length, which gets the block
+   */
   static ByteBuffer decompress(ByteBuffer compressed, IntFunction<byte[]> room)
       throws FormatException {
     if (!IS_AVAILABLE) {

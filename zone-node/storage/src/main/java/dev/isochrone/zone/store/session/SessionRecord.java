@@ -6,7 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The stored form of a session.
+ * The stored form of a client's session, by which a partition applies a repeated write only once.
+ * The client numbers the session's writes by <b>sequence</b>, and the partition keeps the result of
+ * each until the client has confirmed it.
  *
  * @param id never 0
  * @param opened the opening time, as assigned by a server

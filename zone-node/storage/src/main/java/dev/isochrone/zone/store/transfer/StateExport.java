@@ -13,7 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The content of an engine at one log position. Holds a snapshot until it is closed. */
+/**
+ * The content of a partition's store at one log position, for another replica to install. Holds a
+ * snapshot of the store's engine until it is closed.
+ *
+ * <p>The content is one stream of bytes, which is cut into <b>pieces</b>. A piece's id derives from
+ * its content. So a receiver that still holds pieces from a failed attempt names their ids, and
+ * gets those pieces without content.
+ */
 public final class StateExport implements StateSource {
   private final KvSnapshot snapshot;
   private final LogPosition position;
@@ -35,8 +42,9 @@ public final class StateExport implements StateSource {
   /**
    * Exports the engine's current content.
    *
-   * @throws dev.isochrone.zone.store.kv.StoreException a session is missing; the stream contains no
-   *     digest by which its receiver could notice that
+   * @throws dev.isochrone.zone.store.kv.StoreException one of the stored sessions, by which the
+   * partition recognizes repeated writes, is missing. The stream contains no digest by which its
+   * receiver could notice that
    */
   public static StateExport of(KvEngine engine) {
     KvSnapshot snapshot = engine.snapshot();

@@ -9,11 +9,15 @@ import dev.isochrone.zone.store.record.Keyspace;
 import dev.isochrone.zone.store.record.Keyspaces;
 import java.util.Optional;
 
-/** Constants and checks shared by the writer and the reader of a state stream. */
+/**
+ * Constants and checks shared by the writer and the reader of a <b>state stream</b>: the whole
+ * content of a partition's store, as one replica sends it to another. Each entry of the stream has
+ * the number of its column family, a key and a value.
+ */
 final class StateStreamFormat {
   static final int FORMAT = 1;
 
-  /** Written instead of a store number after the last entry. */
+  /** Written instead of a column family's number after the last entry. */
   static final int END = 0;
 
   /** The longest keys are those of rows. */
