@@ -104,6 +104,10 @@ public final class AnswerBatch {
     return message.build();
   }
 
+  /**
+   * Returns what an answer must carry itself, beyond the shared header. The first call chooses that
+   * shared header.
+   */
   private dev.isochrone.api.v1.AnswerHeader ownPart(AnswerHeader header) {
     if (sharedHeader == null) {
       sharedHeader = header;

@@ -49,6 +49,7 @@ public final class Feed {
   private final Dispatcher dispatcher;
   private final FeedScope scope;
   private TableName table;
+  /** Identifies the table across renames; empty until {@code follow} is called. */
   private Optional<FollowedTable> followed = Optional.empty();
   private FeedStart start;
   /** Whether documents of SQL's tables have their columns; otherwise they are as stored. */
@@ -105,8 +106,8 @@ public final class Feed {
   }
 
   /**
-   * Refuses a feed that can't be read. Otherwise fixes its start, and returns the token of its
-   * first moment.
+   * Refuses a feed that can't be read. Otherwise fixes its start, so that a start such as "now" no
+   * longer moves, and returns the token of its first moment.
    */
   FeedToken open() throws RefusedException, InterruptedException {
     FeedStart given = start;
@@ -222,6 +223,10 @@ public final class Feed {
     }
   }
 
+  /**
+   * Whether the node's region is to be asked only for what no other can answer: it is failed over,
+   * or a backup avoids it.
+   */
   private boolean isAvoided(Endpoint node) {
     RoutingTable routes = dispatcher.directories().routingTable();
     return routes.directory().regions().values().stream()

@@ -51,9 +51,11 @@ public final class RegionComparisons {
 
   /** The result of a comparison. */
   public enum State {
-    /** The region has what it has received. */
+    /** All copies are what they should be after the changes that their region has received. */
     MATCH,
-    /** Some copies are not what the region has received. */
+    /**
+     * Some copies differ from what they should be after the changes that their region has received.
+     */
     DIVERGED,
     /** The copies can't be compared, because the region has not received the latest changes. */
     STARVED,
@@ -133,11 +135,11 @@ public final class RegionComparisons {
    * copy. If another region wrote the row before it moved, the newest version of all regions is
    * written. The row gets a new version. Blocks for at most three requests.
    *
-   * <p>A copy that is {@code EXTRA} or {@code NEWER} is kept: it may be all that is left of a
-   * change that the home region lost.
+   * <p>A copy is kept if the home lacks the row ({@code EXTRA}) or has an older version ({@code
+   * NEWER}): the copy may be all that is left of a change that the home region lost.
    *
-   * <p>A multi-master row gets no new version: it is sent again, and merged. That can't mend an
-   * {@code ALTERED} one.
+   * <p>A multi-master row gets no new version: it is sent again, and merged. That can't mend a copy
+   * that has the same version with other content ({@code ALTERED}).
    *
    * @param found the comparison that found the difference
    * @throws RefusedException the row was not repaired
@@ -226,6 +228,10 @@ public final class RegionComparisons {
     }
   }
 
+  /**
+   * Picks the leader's answer from those of all nodes of a region, since only the leader serves the
+   * call.
+   */
   private static <T> Outcome<T> leaderAnswer(
       Region home, int partition, Map<NodeId, Outcome<T>> answers) {
     Optional<Refusal> reason = Optional.empty();

@@ -92,6 +92,7 @@ public final class LinkSender {
   private long deadlineNanos;
   private int failures; // since the last acknowledgement
 
+  /** The latest announcement of the outbox: its last sequence, and the times that it has closed. */
   private OutboxWatermark announced = OutboxWatermark.NOTHING;
   /** All peers have applied the outbox up to this sequence. */
   private long settled;
@@ -105,8 +106,11 @@ public final class LinkSender {
 
   // State of the current stream.
   private long session;
+  /** The batches that were sent and are not acknowledged yet. */
   private final InFlightWindow window = new InFlightWindow();
+  /** While the link is pacing, no batch is sent before this time. */
   private long nextBatchNanos;
+  /** Whether the stream's send buffer takes another batch. */
   private boolean writable;
   private boolean resumed; // the peer reported a gap, and has acknowledged nothing since
 
@@ -312,6 +316,9 @@ public final class LinkSender {
     onApplied(ack.sequence());
   }
 
+  /**
+   * Handles a gap that the peer has reported: the link sends everything after this sequence again.
+   */
   private void resumed(long sequence) {
     if (phase != Phase.STREAMING || sequence > window.sent() || resumed) {
       // A second resume without an acknowledgement in between could repeat without end.
@@ -428,6 +435,15 @@ public final class LinkSender {
     }
   }
 
+  /**
+   * Sends a slice of the outbox as one batch.
+   *
+   * <p>The batch also carries the partition's last freeze. A partition that may have started from
+   * older disks marks its freeze as <i>withheld</i>, because it may lack some of its own writes.
+   * The batch keeps that mark if the slice or the announcement has it.
+   *
+   * @param changes those of the slice that the peer may hold
+   */
   private void send(OutboxSlice slice, List<Change> changes) {
     // The announced times hold only once the peer has all announced changes. While more changes
     // wait, the batch carries only the times of its own slice.

@@ -16,7 +16,11 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** Reserves the ports of this number of servers, and returns their base. */
+  /**
+   * Reserves the ports of this number of servers, and returns their base: the first port of the
+   * first server. Each further server begins {@code PORT_STRIDE} ports later, and uses {@code
+   * PORTS} ports. If a server's ports are taken, the search begins anew after them.
+   */
   public static synchronized int baseFor(int servers) throws IOException {
     int base = FIRST;
     for (int port = FIRST; port < END; port += PORT_STRIDE) {

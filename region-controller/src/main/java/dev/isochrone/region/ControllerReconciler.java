@@ -37,7 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controller's periodic housekeeping. Each call of {@code reconcile} is one round, which:
+ * A controller's periodic housekeeping. The <b>global directory</b> is shared by all regions, and
+ * only some controllers, its <b>voters</b>, are in its Raft group. Each region also has a directory
+ * of its own. Controllers are members of these groups by their <b>disks</b>: a controller that has
+ * lost its disk returns with a new one, under a new name.
+ *
+ * <p>Each call of {@code reconcile} is one round, which:
  *
  * <ul>
  * <li>registers this controller's disk in the global directory, and notes the cluster's id on the
@@ -67,9 +72,11 @@ final class ControllerReconciler {
   private final Stalls stalls;
   private final RegionNodes nodes;
   private final ControllerRoster roster;
+  /** Whether this is the controller's original disk, which has the controller's own name. */
   private final boolean isFirstDisk;
 
   private int rounds;
+  /** How often {@code askNextController} has asked; it chooses whom to ask next. */
   private int questions;
 
   // These two fields are replaced when a region is removed, so that they leave out its controllers.

@@ -64,9 +64,12 @@ public final class SplitWire {
   }
 
   /**
-   * Converts an answer for a caller that knows no splits: children are removed, and each original
-   * partition has the slots and nodes of its descendants. That works because such a caller numbers
-   * its writes for each partition that it sees, and a child continues the sessions of its parent.
+   * Converts a description of the cluster for a caller that knows no splits. The partitions that
+   * splits have created (children) are removed, and each original partition gets the slots and
+   * nodes of its descendants.
+   *
+   * <p>That works although the caller numbers its writes in one session for each partition that it
+   * sees, so that a repeated write is recognized: a child continues the sessions of its parent.
    */
   public static DescribeAnswer withoutSplits(DescribeAnswer answer) {
     if (!answer.hasDirectory()) {

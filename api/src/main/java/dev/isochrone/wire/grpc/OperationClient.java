@@ -64,9 +64,11 @@ public final class OperationClient<Q> {
   private final OperationClients.StreamProtocol<Q> protocol;
   private final ScheduledExecutorService loop;
 
+  /** The operations in {@code queue} and {@code unsent} together. */
   private final AtomicInteger unsentCount = new AtomicInteger();
   private final Object lock = new Object();
 
+  /** The operations that callers have added, until the event loop moves them to {@code unsent}. */
   @GuardedBy("lock") private Queue<Pending> queue = new ArrayDeque<>();
 
   @GuardedBy("lock") private boolean drainScheduled;
@@ -260,9 +262,13 @@ public final class OperationClient<Q> {
         channels.to(server).newCall(protocol.method(), CallOptions.DEFAULT);
     private final PendingOperations<Pending> unanswered = new PendingOperations<>();
     private boolean isConnected;
+    /** Whether the stream's first message, which differs from the later ones, has been sent. */
     private boolean isOpened;
 
-    /** The token that the server has, or an older one. */
+    /**
+     * The caller's access token that the server has, or an older one. When the token changes, the
+     * next message carries the new one.
+     */
     private String token = channels.token();
 
     void open() {

@@ -7,9 +7,10 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 
 /**
- * The serial numbers of {@code isochrone cert}, which every release derives from the certified key.
- * Other authorities draw theirs, and don't let the applicant choose. So the number tells which
- * program has issued a certificate, even if the authority's key was also given to another one.
+ * Derives the serial numbers of the certificates that {@code isochrone cert} issues: each is a hash
+ * of the certified key, in every release. Other authorities draw random numbers, and don't let the
+ * applicant choose. So the number tells whether {@code isochrone cert} has issued a certificate,
+ * even if the authority's key was also given to another program.
  */
 public final class SerialNumbers {
   private static final int BYTES = 16;
@@ -22,6 +23,7 @@ public final class SerialNumbers {
     return new BigInteger(/* signum= */ 1, Arrays.copyOf(hash, BYTES)).shiftRight(1);
   }
 
+  /** Whether {@code isochrone cert} has issued the certificate. */
   static boolean isOwn(X509Certificate certificate) {
     return certificate.getSerialNumber().equals(of(certificate.getPublicKey()));
   }

@@ -7,9 +7,11 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
- * The results of {@code bench --lag-to}.
+ * The results of {@code bench --lag-to}, which measures how long after its acknowledgement a write
+ * becomes readable in another region. The column UNSEEN counts the writes that did not show there
+ * in time.
  *
- * @param idleStaleness what reads stated after the last write, in milliseconds
+ * @param idleStaleness the staleness that reads stated after the last write, in milliseconds
  */
 record LagReport(List<Run> runs, Histogram idleStaleness) {
   /** One repetition. */

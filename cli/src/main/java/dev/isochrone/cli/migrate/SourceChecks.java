@@ -7,7 +7,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds what logical replication lacks at the source, and what neither it nor a dump carries. */
+/**
+ * Checks whether a PostgreSQL database (the source) can be migrated to Isochrone. It finds the
+ * settings and rights that logical replication lacks there, and the data that neither logical
+ * replication nor a dump carries over.
+ */
 final class SourceChecks {
   private final Connection source;
   private final List<Finding> findings = new ArrayList<>();
@@ -153,6 +157,10 @@ final class SourceChecks {
         "Grant them again: see docs/sql/roles.md.");
   }
 
+  /**
+   * Adds an error for each row of the query. The row's text names the object that has the problem,
+   * so a query without rows means that the check has passed.
+   */
   private void error(String subjectsQuery, String problem, String nextStep) throws SQLException {
     Jdbc.texts(source, subjectsQuery)
         .forEach(subject -> findings.add(Finding.error(subject, problem, nextStep)));

@@ -15,6 +15,10 @@ import java.util.function.Function;
  * appear in the order in which they are added. Not thread-safe.
  */
 public final class CommandOutput {
+  /**
+   * A piece of the text. It is formatted only when it is printed, because {@code labels}, which
+   * gives the text to show for the name of a database table, is not known before.
+   */
   private interface Lines {
     List<String> with(Function<TableName, String> labels);
   }

@@ -9,7 +9,9 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Delays a member's votes until no leader that it acknowledged can have a lease.
+ * Delays a Raft member's votes until no leader that it acknowledged can have a lease. While a
+ * leader has a lease, it serves reads without asking the other members, so no other leader may
+ * exist then.
  *
  * <p>A leader's lease begins when it sends the request that a majority then acknowledges. One of
  * these members must vote for the next leader. If each of them waits for the length of a lease

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One state machine of a {@link SharedLog}, and the {@link Group} through which that state machine
- * uses the log. A member can leave its log and continue in another log.
+ * uses the log. A shared log is one Raft group for several state machines, such as partitions. Each
+ * entry has a <i>section</i> for each state machine that it concerns. "Member" here means such a
+ * state machine, and not a server of the Raft group. A member can leave its log and continue in
+ * another log.
  *
  * <p>A <i>fork</i>, such as the child of a split, gets its first state when another state machine
  * of the log applies an entry. That entry is its <i>birth</i>, and until then it is <i>unborn</i>.
@@ -82,6 +85,10 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     return isUnborn;
   }
 
+  /**
+   * Whether this member is the log's <i>founder</i>: it has the log's number, and is no fork. While
+   * the founder is alone, entries have no sections.
+   */
   boolean isFounderOf(int logNumber) {
     return !isFork && number == logNumber;
   }

@@ -9,8 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Joins the answers of many partitions to a list of advances, into one answer for each advance. One
- * thread names the expected answers; any thread may deliver them.
+ * Joins the answers of many partitions to a list of advances, into one answer for each advance. An
+ * <b>advance</b> tells the partitions that have no rows in a batch from another region to move
+ * their cursors past that batch. Each answers how far it has applied the sender's changes, and the
+ * joined answer says how far they all have. One thread names the expected answers; any thread may
+ * deliver them.
  */
 public final class AdvanceAnswers {
   private final List<Outcome<Inbox.Applied>> joined;
@@ -37,6 +40,7 @@ public final class AdvanceAnswers {
     joined.set(index, joined.get(index).flatMap(earlier -> answer.map(earlier::and)));
   }
 
+  /** Completes when all expected answers have arrived. Call it after the last {@code expect}. */
   public CompletableFuture<List<Outcome<Inbox.Applied>>> whenComplete() {
     return CompletableFuture.allOf(expected.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> joined);

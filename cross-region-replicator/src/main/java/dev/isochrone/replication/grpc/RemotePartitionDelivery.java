@@ -34,8 +34,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers batches to partitions that other nodes of this region lead, with one call each. It
- * remembers the last leader of each partition. The owner of the channels closes them. Thread-safe.
+ * Delivers the changes that this node has received from another region to partitions that other
+ * nodes of this region lead, with one call for each batch. It remembers the last leader of each
+ * partition. The owner of the channels closes them. Thread-safe.
  */
 public final class RemotePartitionDelivery implements PartitionDelivery {
   /** Longer than a commit on a busy disk, and shorter than a sender waits. */
@@ -80,8 +81,9 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
   }
 
   /**
-   * Makes one call, to the leader of the first partition. The cluster must have the format feature
-   * {@code BUNDLED_LINKS}.
+   * Tells partitions to move their cursors past changes that have no rows for them; each such
+   * message is an <i>advance</i>. It makes one call for all partitions, to the leader of the first.
+   * The cluster must have the format feature {@code BUNDLED_LINKS}.
    */
   @Override
   public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(

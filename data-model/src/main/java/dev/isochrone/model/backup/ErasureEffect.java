@@ -5,7 +5,7 @@ package dev.isochrone.model.backup;
  *
  * @param relation its name in SQL
  * @param action one of the constants
- * @param rows without those that were deleted earlier; 0 for a view
+ * @param rows the number of affected rows, without those that were deleted earlier; 0 for a view
  */
 public record ErasureEffect(String relation, String action, long rows) {
   public static final String ERASE = "erase";

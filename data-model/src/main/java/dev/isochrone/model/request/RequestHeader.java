@@ -8,12 +8,15 @@ import java.util.Optional;
 /**
  * The header of a request.
  *
+ * <p>The caller finds a row's home in its own copy of the directory, which can be outdated. So the
+ * request names the versions that the caller has used, and the node compares them with its own.
+ *
  * @param id its name has 1 to 64 characters of A-Z, a-z, 0-9, hyphen and underscore
  * @param callerRegion the caller's region, if the caller named it
  * @param noForward whether the node must refuse the request instead of forwarding it
  * @param routedBy the rule version and home epoch by which the caller determined the row's home;
- *     empty if the caller did not determine it
- * @param session writes: identifies the write, so that repeating it has no further effect
+ * empty if the caller did not determine it
+ * @param session only for writes: identifies the write, so that repeating it has no further effect
  * @param sessionToken what the caller's session has seen
  */
 public record RequestHeader(
@@ -139,7 +142,10 @@ public record RequestHeader(
     return new RequestHeader(id, callerRegion, true, routedBy, session, sessionToken);
   }
 
-  /** A copy that nodes refuse if they know a successor or a newer definition of the table. */
+  /**
+   * A copy that nodes refuse if they know a newer definition of the table, or a successor: the new
+   * table by which a truncation, load or rewrite has replaced it.
+   */
   public RequestHeader expecting(TableSpec table) {
     return withRouting(
         new RoutedBy(table.id(), table.versions().rule(), 0)

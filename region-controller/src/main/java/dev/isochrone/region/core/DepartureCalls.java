@@ -34,11 +34,19 @@ public interface DepartureCalls {
    */
   CompletableFuture<Optional<String>> flush(Directory directory, OriginPartition partition);
 
-  /** Asks the leader of an heir's partition for its part of one of the directory's open cuts. */
+  /**
+   * Asks the leader of an heir's partition about a cut that has not ended. Before the cut's time is
+   * chosen, the leader tells up to which time it has all versions of the failed region. Afterwards,
+   * it tells when it has finished reverting the later versions.
+   */
   CompletableFuture<Outcome<CutAnswer>> cut(
       Directory directory, OriginPartition partition, Cut cut);
 
-  /** The regions with data that are not lost. */
+  /**
+   * The regions with data that are neither declared lost nor removed. The other regions have
+   * <i>sealed</i> such a region: they have no links with it any more. A region that is still
+   * leaving counts as a survivor.
+   */
   static List<RegionEntry> survivors(Directory directory) {
     return directory.regions().values().stream()
         .filter(

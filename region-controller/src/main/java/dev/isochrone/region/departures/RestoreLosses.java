@@ -25,13 +25,16 @@ import java.util.Set;
 
 /**
  * What an operator gives up in a restore of the global directory, and how that changes the restored
- * copy. The first entry of the restored directory already declares the silent regions lost. So
- * every partition <b>seals</b> them: it takes no more changes from them.
+ * copy. A restore follows the loss of the controllers' majority, and continues from the newest copy
+ * of the directory that is left. That copy can lack the last changes.
+ *
+ * <p>The first entry of the restored directory already declares the silent regions lost. So every
+ * partition <b>seals</b> them: it takes no more changes from them.
  *
  * @param silent the regions of which no node answers. They may have acted on changes that the copy
  * lacks, so no restored directory may exist in which they are not sealed
- * @param named the names of the nodes and regions that are lost for good
- * @param tables those to drop
+ * @param named the names of the nodes and regions that the operator declares lost for good
+ * @param tables the tables that the operator drops
  */
 public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableName> tables) {
   /**

@@ -11,13 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A DDL statement: creates, changes and drops tables at once. A repetition changes nothing.
+ * The directory's command for a DDL statement: creates, changes and drops tables at once. A
+ * repetition changes nothing.
  *
- * @param basis refused unless this is the {@linkplain SqlTables#digest digest} of the tables, or
- *     their digest {@linkplain SqlTables#digestAt at} the present home version
- * @param created their ids and versions are ignored, and before format level 4 their first ids
- * @param changed by their ids; only their names, columns and attributes count. A dropped table
- *     among them is undropped
+ * <p>The node plans the statement from its own copy of the directory, which can be outdated. So the
+ * command carries a hash of the ids and versions of the tables that the node has seen.
+ *
+ * @param basis that hash. The command is refused unless it is the {@linkplain SqlTables#digest
+ * digest} of the present tables, or their digest {@linkplain SqlTables#digestAt at} the present
+ * home version
+ * @param created the new tables. The directory ignores their ids and versions. Before format level
+ * 4 it also ignores their first ids, by which a table is still known after a load or rewrite has
+ * given it a new id
+ * @param changed the new definitions of existing tables, which are found by id. Only their names,
+ * columns and attributes count. A dropped table among them is undropped
+ * @param dropped the ids of the tables to drop
  * @param at the time of the statement
  */
 public record DefinitionCommand(
@@ -61,6 +69,10 @@ public record DefinitionCommand(
     return Optional.of(at);
   }
 
+  /**
+   * A command that drops tables and creates none is allowed even if the directory has reached its
+   * size limit.
+   */
   @Override
   public boolean isSizeLimited() {
     return dropped.isEmpty() || !created.isEmpty();

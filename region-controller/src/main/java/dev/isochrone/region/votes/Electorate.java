@@ -16,14 +16,17 @@ import java.util.stream.Stream;
 
 /**
  * The controllers that may vote in one directory, and what those that answered a survey say about
- * its Raft group. From that it concludes whether the group has a majority, and who may restore it.
+ * its Raft group. From that it concludes whether the group has a majority, and who may
+ * <b>restore</b> it: found a new group after the majority is lost for good.
  *
  * <p>The group's members are <b>disks</b>: a controller that has lost its disk returns under a new
- * name ({@link DiskName}). Each restore founds a new group, the next {@link Generation}, and only
- * the members of the latest one count as voters.
+ * name ({@link DiskName}). It has the role {@code WAITING} until its new disk is <b>accepted</b>.
+ * Each restore founds a new group, the next {@link Generation}, and only the members of the latest
+ * one count as voters.
  *
  * @param controllers all that stay in the cluster
- * @param seats the answers, by controller
+ * @param seats the answers, by controller. Each gives the controller's disk, role and term, and the
+ * members that it knows
  */
 public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats) {
   public Electorate {

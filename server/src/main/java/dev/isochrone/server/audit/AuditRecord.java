@@ -19,10 +19,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One line of the audit log. A record has exactly one spelling, as JSON in printable ASCII, and its
- * hash covers that spelling.
+ * One line of the audit log. Each node numbers its records, and links them into a <b>chain</b>:
+ * each record contains the hash of the one before, so the last hash vouches for all records. A
+ * record has exactly one spelling, as JSON in printable ASCII, and its hash covers that spelling.
  *
+ * @param chain the random id of the chain
+ * @param sequence the record's number in its chain, from 1
  * @param previous the hash of the record before
+ * @param hash SHA-256 of the line without this last member and the closing brace
  */
 public record AuditRecord(
     String node,
@@ -95,6 +99,7 @@ public record AuditRecord(
     return parse(line).filter(record -> record.matchesHash() && record.line().equals(line));
   }
 
+  /** Whether the members that place the record in a chain are well-formed. */
   private boolean hasPosition() {
     return sequence > 0
         && NAME.matcher(node).matches()

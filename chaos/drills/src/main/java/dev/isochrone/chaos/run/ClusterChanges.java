@@ -28,8 +28,8 @@ import java.util.function.Consumer;
  * nodes, or empties a disk. Changes of whole regions go to {@link RegionChanges}.
  *
  * <p>Each change has two halves, so that other faults can strike in between. {@code begin} starts
- * the change. The removal that it returns waits until the cluster has adapted, and reports the
- * check {@code adapted}. Not thread-safe.
+ * the change. It returns the second half as the "removal" of a fault, which waits until the cluster
+ * has adapted, and reports the check {@code adapted}. Not thread-safe.
  */
 final class ClusterChanges {
   /** Includes the minute that nodes need to report their logs, or that an empty disk waits. */

@@ -6,8 +6,10 @@ import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
 
 /**
- * The work without which a run proves too little. A commit is an acknowledged write of the history,
- * such as a transfer. Reads don't count, nor does anything from before the faults. Pure.
+ * The least number of commits that a run of fault drills needs; with fewer, its checks prove too
+ * little and the run is inconclusive. A commit is an acknowledged write among the recorded
+ * operations, such as a transfer. Reads don't count, nor does anything from before the faults.
+ * Pure.
  */
 record CommitMinimum(int commitsMin, long faultsFromNanos) {
   boolean isReached(History history) {

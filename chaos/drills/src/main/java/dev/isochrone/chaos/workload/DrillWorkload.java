@@ -86,7 +86,10 @@ public final class DrillWorkload implements AutoCloseable {
     SortedSet<NodeId> _ = schema.awaitPropagation(directory -> directory.table(id).isPresent());
   }
 
-  /** See {@link WorkloadDefinition#kinds}. */
+  /**
+   * The kinds of requests, such as {@code order} and {@code transfer}, each of which must be
+   * answered within the drill's limit. If there are none, any answer counts.
+   */
   public List<String> kinds() {
     return definition.kinds();
   }
@@ -153,6 +156,8 @@ public final class DrillWorkload implements AutoCloseable {
     results.add(
         context.checkResult("every operation has an outcome", context.executor().verdict()));
     try {
+      // In the excused history, the writes that may be lost with a removed region have an unknown
+      // outcome, so the checkers don't require them.
       results.addAll(definition.check(homes.check(context.excusedHistory(), results::add)));
     } catch (RefusedException e) {
       String reason = e.refusal().code() + ", " + e.refusal().message();

@@ -15,7 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
-/** The regions that take the place of a backup's regions. Others keep their names. Pure. */
+/**
+ * Translates the regions of a backup to those of the cluster into which it is restored. Pure.
+ *
+ * @param successors for a region of the backup, the region that takes its place. A region without
+ * an entry keeps its name
+ */
 public record RegionMap(Map<Region, Region> successors) {
   Region of(Region region) {
     return successors.getOrDefault(region, region);

@@ -29,6 +29,12 @@ import java.util.function.Predicate;
 
 /**
  * What a restore will bring back: its moment, and for each table the chain that has its rows then.
+ * A <b>chain</b> is a copy of a table's rows in a backup, followed by their later changes.
+ *
+ * <p>The <b>order</b> is the operator's request, and the <b>ordered</b> tables are those that it
+ * names. A restore can read several backups, one for each residency domain, so a table can have
+ * several parts. A <b>mark</b> is the record in the cluster of how far the restore of a part has
+ * come.
  *
  * @param schema all tables of the moment, restored or not
  * @param parts the ordered tables first, then those that come only because these need them
@@ -84,8 +90,9 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
    * Chooses the moment and the parts. The moment is that of the order, or else that of an
    * unfinished restore, or else the newest restorable one.
    *
-   * <p>A table that the ordered tables need may have a hole at that newest moment. The method then
-   * tries the newest moment before the hole.
+   * <p>A table that the ordered tables need may have a <b>hole</b> at that newest moment: a period
+   * for which the backup lacks its rows or its definition. The method then tries the newest moment
+   * before the hole.
    *
    * @param marks of earlier restores in the cluster; an unfinished one gives its moment
    */
@@ -122,7 +129,8 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
 
   /**
    * Finds the option {@code --without-latest} with which the order's tables could be restored to
-   * any of the wanted moments.
+   * any of the wanted moments. That option names regions that were away, and lets their rows come
+   * from an earlier moment.
    */
   static Optional<String> findOption(
       List<Backup> backups, RestoreOrder order, Range<HlcTimestamp> wanted) throws BackupException {

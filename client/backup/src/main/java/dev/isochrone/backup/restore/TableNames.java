@@ -44,6 +44,8 @@ final class TableNames {
             .forEach(moments -> certain.put(moments, table));
       }
     }
+    // Where two tables claim the name at one moment, the one that is restorable then wins. The
+    // other may be in doubt: the backup lacks its definition of that moment.
     meanings.putAll(certain); // The name of a table in doubt is a guess.
     return meanings;
   }

@@ -32,8 +32,10 @@ public final class Locks {
   /** The leaves of the {@code FROM} clause that are not on the nullable side of an outer join. */
   private final List<Node> inputs = new ArrayList<>();
 
+  /** The conditions that a row must meet again if it has changed before it was locked. */
   private final List<Scalar> conditions = new ArrayList<>();
 
+  /** The scans that {@code by} has chosen for locking, each with its clause. */
   private final Map<TableScan, Query.Locking> chosen = new LinkedHashMap<>();
 
   private final Binding binding;
@@ -76,7 +78,11 @@ public final class Locks {
         /* isTarget= */ true);
   }
 
-  /** Chooses the locks of a query. Of several clauses for one table, the strongest counts. */
+  /**
+   * Chooses the locks of a query's {@code FOR UPDATE} and similar clauses; {@code ofAll} then adds
+   * them to the plan. A clause without {@code OF} applies to all tables. Of several clauses for one
+   * table, the strongest counts.
+   */
   Locks by(LockedItems items, List<Range> ranges, Context context) {
     for (Query.Locking clause : items.clauses()) {
       List<Node> named =

@@ -85,6 +85,7 @@ record DumpForm(Visible visible) {
         .toList();
   }
 
+  /** Whether the catalog lists the table's hidden home column. */
   boolean showsHome(Table table) {
     return table.isByRow() && hasPlacement();
   }
@@ -118,13 +119,17 @@ record DumpForm(Visible visible) {
         && !commentOf(table).isEmpty();
   }
 
+  /**
+   * The number of checks that only a dump shows for this table: its carrier or its inline primary
+   * key.
+   */
   int addedChecks(Table table) {
     return (needsCarrier(table) || table.allIndexes().stream().anyMatch(this::isInline)) ? 1 : 0;
   }
 
   /**
-   * Returns the comment with a table's placement, or an empty text. {@code home_of} is left to the
-   * comment of its foreign key.
+   * Returns the comment with a table's placement, or an empty text. The option {@code home_of},
+   * which gives rows the home of their parent row, is left to the comment of its foreign key.
    */
   String commentOf(Table table) {
     if (!hasPlacement() || table.isPartitioned()) {

@@ -31,6 +31,10 @@ final class PartitionRows {
 
   private PartitionRows() {}
 
+  /**
+   * Adds the rows of {@code pg_inherits}: one for each partition, and for each partition's part of
+   * a partitioned index.
+   */
   static void inherits(Visible visible, Rows rows) {
     for (Relation relation : visible.relations(Relation.class)) {
       parentOf(visible, relation)
@@ -74,6 +78,7 @@ final class PartitionRows {
     return childrenOf(index).size() == index.table().partitions().size();
   }
 
+  /** Sets the columns about partitioning in a relation's row of {@code pg_class}. */
   static void describe(Visible visible, Relation relation, Rows.Row ofClass) {
     ofClass
         .set("relhassubclass", !childrenOf(relation).isEmpty())
@@ -83,6 +88,7 @@ final class PartitionRows {
     }
   }
 
+  /** Adds the rows of {@code pg_partitioned_table}. */
   static void tables(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
       if (table.isPartitioned()) {
@@ -140,7 +146,10 @@ final class PartitionRows {
         call -> ancestors(call).limit(1).flatMap(top -> tree(Visible.of(call), top)).iterator());
   }
 
-  /** The argument and its parent. Empty unless it is partitioned or a partition. */
+  /**
+   * The argument and its parent. That is all its ancestors, because partitions are not partitioned
+   * again. Empty unless it is partitioned or a partition.
+   */
   private static Stream<Relation> ancestors(FunctionCall call) {
     Visible visible = Visible.of(call);
     return visible.relation(call.integer(0), Relation.class).stream()

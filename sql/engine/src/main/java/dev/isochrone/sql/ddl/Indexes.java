@@ -126,6 +126,11 @@ final class Indexes {
     return List.copyOf(numbers);
   }
 
+  /**
+   * Returns the number of the column with this name.
+   *
+   * @param where follows the column's name in the error message, such as " named in key"
+   */
   static int number(Table table, String name, String where) {
     return table
         .column(name)
@@ -135,8 +140,12 @@ final class Indexes {
   }
 
   /**
-   * Adds a primary key or unique constraint. In an existing table, the columns of a primary key
-   * that can't be the stored key must be {@code NOT NULL} already.
+   * Adds a primary key or unique constraint.
+   *
+   * <p>A unique constraint becomes an ordinary index, and so does a primary key whose columns can't
+   * be the stored key. In an existing table, the columns of such a primary key must be {@code NOT
+   * NULL} already. Any other primary key becomes the stored key: at once in a table that this
+   * transaction has created, and otherwise by a rewrite.
    */
   static void addKey(
       Edit edit,
@@ -194,6 +203,7 @@ final class Indexes {
     }
   }
 
+  /** Returns the definition of a new, valid index that has no hidden table yet. */
   static Part.Indexed part(
       Table table, String name, List<Integer> columns, Index.Kind kind, List<Integer> orders) {
     return new Part.Indexed(
@@ -284,7 +294,11 @@ final class Indexes {
     edit.change(edit.adopt(table), each -> each.with(renewed));
   }
 
-  /** Creates the hidden table of an index. */
+  /**
+   * Creates the hidden table of an index, and returns the index's definition with that table's id.
+   *
+   * @param isFilled whether the index is complete from the start, as in a new table
+   */
   static Part.Indexed withEntries(
       Edit edit, Table table, Part.Indexed part, Placement placement, boolean isFilled) {
     TableName stored =
@@ -306,6 +320,12 @@ final class Indexes {
         Optional.of(part.shape()).filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES)));
   }
 
+  /**
+   * Returns the definition of an index's hidden table.
+   *
+   * @param filledAt since when the index has the entries of all rows; empty if it lacks some. The
+   * time itself is stored only if the format level allows it
+   */
   static ObjectDefinition.Entries entriesOf(
       Edit edit, Table table, Optional<HlcTimestamp> filledAt) {
     return new ObjectDefinition.Entries(

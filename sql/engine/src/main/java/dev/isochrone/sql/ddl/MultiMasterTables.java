@@ -26,12 +26,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Declares the counters and sets of multi-master tables, and refuses what such tables can't keep.
+ * The rules of DDL for multi-master tables. It declares their counters and sets, which are columns
+ * whose concurrent writes are merged. It also refuses the constraints and triggers that can't hold
+ * when regions write without coordination.
  */
 final class MultiMasterTables {
   private MultiMasterTables() {}
 
-  /** Refuses a definition that regions could break together, although each obeys it. */
+  /**
+   * Refuses a definition with a rule that each region could obey by itself, while their combined
+   * writes break it, such as a unique constraint.
+   */
   static void check(Edit edit, TableSpec spec, TableDefinition table) {
     if (!edit.store().isOn(FormatFeature.MULTI_MASTER_SQL)) {
       throw FormatChecks.notSupported(
@@ -166,6 +171,11 @@ final class MultiMasterTables {
         table.object().definition().with(table.definition().with(merging)));
   }
 
+  /**
+   * Returns why the column can't become a counter or a set; empty if it can.
+   *
+   * @param empty the value of a new counter or set: zero, or the empty list
+   */
   private static Optional<String> findProblem(
       Edit edit, Table table, SqlColumn column, boolean isCounter, Value empty) {
     boolean hasValues =

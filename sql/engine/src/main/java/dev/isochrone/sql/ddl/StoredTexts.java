@@ -48,6 +48,10 @@ final class StoredTexts {
     return ofDefault(edit, table.name(), column, expr);
   }
 
+  /**
+   * Returns the stored text of a column's default. {@code DEFAULT NULL} gives none, except in a
+   * column of a domain, where it overrides the domain's default.
+   */
   static Optional<String> ofDefault(Edit edit, String table, SqlColumn column, Expr expr) {
     if (column.type().domain().isEmpty()
         && expr instanceof Expr.Literal literal

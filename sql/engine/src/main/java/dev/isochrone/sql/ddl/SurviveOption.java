@@ -18,7 +18,10 @@ import dev.isochrone.sql.store.FormatChecks;
 final class SurviveOption {
   private SurviveOption() {}
 
-  /** Sets the option, after the other ones have placed the table. */
+  /**
+   * Sets the option from a statement's options. Call it after the statement's other options have
+   * given the table its placement.
+   */
   static void set(Edit edit, Table table, TableOptions options) {
     boolean had = table.spec().attributes().survivesRegion();
     boolean survives = options.survivesRegion().orElse(had);

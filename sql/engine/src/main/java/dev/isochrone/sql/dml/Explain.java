@@ -62,7 +62,8 @@ record Explain(Command command, boolean isAnalyze, boolean isJson) implements Co
     if (command instanceof PlannedQuery query
         && !query.scans().all().isEmpty()
         && !context.transaction().isStrong()) {
-      // A weak read chooses its moment first, because that decides which indexes it can use.
+      // A read that is not strong is served by copies as of some moment. It chooses that moment
+      // first, because the moment decides which indexes it can use.
       query.scans().announce(new Execution(context, parameters, query.slotCount()));
     }
     PlanText text = new PlanText(new Execution(context, parameters, 0));

@@ -29,14 +29,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Describes a call of a statement for the advice on localities, without reading a row. The
- * statement's {@link Footprint} says which tables it reads and writes, and by which columns. The
- * reasons say why it needs other regions.
+ * Describes one execution of a statement for the advisor that recommends localities for tables,
+ * without reading a row. The description has two parts. The statement's {@link Footprint} says
+ * which tables it reads and writes, and by which columns. The reasons are texts that say why it
+ * needs other regions.
  */
 public final class Footprints {
   /**
-   * An update of more columns counts as changing none. It is probably from an ORM, which writes
-   * unchanged keys back.
+   * An update of more columns than this counts as changing none. It is probably from an ORM, which
+   * writes unchanged keys back.
    */
   private static final int CHANGED_COLUMNS_MAX = 3;
 
@@ -46,9 +47,10 @@ public final class Footprints {
   private Footprints() {}
 
   /**
-   * Whether a command that has just run can be asked for its footprint.
+   * Whether a command that has just run can be asked for its footprint. Describing a command on
+   * tables can use the transaction, and must not be what begins it.
    *
-   * @param hasUsedStore whether the run has used its transaction, which asking must not begin
+   * @param hasUsedStore whether the run has used its transaction already
    */
   public static boolean canAsk(Command command, boolean hasUsedStore) {
     boolean hasNoTable = command instanceof PlannedQuery query && query.scans().all().isEmpty();

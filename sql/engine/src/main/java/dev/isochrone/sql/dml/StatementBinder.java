@@ -45,11 +45,14 @@ final class StatementBinder {
                 write.with().hasWrites() ? Role.MAIN : Role.ALONE)
             : Queries.plan(binding, (Query) statement, this::bindCommon);
     // A statement must not see what its functions write, and its stable functions must not see its
-    // writes. WritesInWith hides them, even without writes in WITH.
+    // writes. WritesInWith hides the writes of each part from the others, so such a statement is
+    // wrapped in it even if its WITH has no writes.
     CallSite.Effect effect = binding.site().effect();
     boolean hidesWrites =
         effect == CallSite.Effect.WRITE
             || (effect == CallSite.Effect.READ && statement instanceof Write);
+    // The writes whose rows are read run before the main part. The others run after it, the last
+    // one first, as in PostgreSQL.
     return (writes.isEmpty() && !hidesWrites)
         ? main
         : new WritesInWith(

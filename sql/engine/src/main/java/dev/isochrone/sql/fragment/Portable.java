@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tells which types, functions and expressions can travel in a fragment: another node can compute
- * them without the session and the schema.
+ * Tells which types, functions and expressions can travel in a fragment, which is a part of a
+ * query's plan that runs at the partitions. They can if another node can compute them without the
+ * session and the schema.
  */
 public final class Portable {
   /** The types that refer to objects. Their input and output need the catalog. */
@@ -74,7 +75,8 @@ public final class Portable {
   }
 
   /**
-   * Whether the gateway computes a scalar once, because it reads no slot that the fragment fills.
+   * Whether the gateway computes a scalar once, instead of the fragment for each row. That is so if
+   * it is not volatile, and reads none of the value slots that the fragment fills from rows.
    */
   public static boolean isFolded(Scalar scalar, Set<ValueSlot> filled) {
     return !scalar.isVolatile() && !Scalars.readsAny(scalar, filled);

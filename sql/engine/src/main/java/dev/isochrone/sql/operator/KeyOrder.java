@@ -32,7 +32,9 @@ public record KeyOrder(Node input, List<ValueSlot> key, List<ValueSlot> kept) im
     while (source.next()) {
       first.add(memory.hold(run.evaluate(slots)));
       if (first.size() > ROWS_MAX || memory.bytes() > BYTES_MAX) {
-        // The replay ends with the row at which the input stands.
+        // Too many rows to sort: return the buffered ones unsorted, and then the rest of the input.
+        // The
+        // last buffered row is the input's current row, so the input continues seamlessly.
         return Cursors.chain(Cursors.over(first.iterator(), slots, run, memory), () -> source);
       }
     }

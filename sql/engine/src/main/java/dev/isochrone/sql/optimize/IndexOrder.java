@@ -38,6 +38,12 @@ final class IndexOrder {
 
   private IndexOrder() {}
 
+  /**
+   * Returns the best ordered read of a scan; empty if no index gives a useful order. It considers
+   * each <b>path</b>, an index with the equalities and bounds that the query's conditions give its
+   * keys, in both directions. It skips a unique index with an equality for every key, since each of
+   * its ranges has at most one row.
+   */
   static Optional<OrderedRead> best(TableScan scan, IndexPaths paths, List<SortKey> wanted) {
     return scan.table().indexes().stream()
         .filter(index -> !index.isPerCopy() && !index.isInverted())
@@ -51,7 +57,8 @@ final class IndexOrder {
   }
 
   /**
-   * Whether a path asks no further homes. An index without the home column could lead a query to
+   * Whether a path asks no further homes. That matters only for a <i>confined</i> scan, whose
+   * conditions limit it to some homes. An index without the home column could lead such a query to
    * regions that it would not ask otherwise.
    */
   private static boolean staysInHomes(TableScan scan, IndexPath other) {

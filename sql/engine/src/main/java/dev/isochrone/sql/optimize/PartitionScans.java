@@ -16,8 +16,15 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Replaces the scan of a partitioned table by those of its partitions. */
+/**
+ * Replaces the scan of a table with {@code PARTITION BY} by the scans of its partitions. It leaves
+ * out the partitions that the conditions on the partitioning column rule out.
+ */
 final class PartitionScans {
+  /**
+   * The test on the partitioning column for each operator. {@code >} counts as {@code >=}, which
+   * can only keep too many partitions.
+   */
   private static final Map<String, Kind> KINDS =
       Map.of(
           "=",
@@ -36,8 +43,12 @@ final class PartitionScans {
   private PartitionScans() {}
 
   /**
-   * Constants rule partitions out at once, and other values when the scan opens. The new scans keep
-   * the slots, and with them the table's policies.
+   * Returns a plan that appends the scans of the partitions. A comparison with a constant rules
+   * partitions out at once. A comparison with another value, such as {@code day >= $1}, does so
+   * when the scan opens.
+   *
+   * <p>The new scans write to the same output slots as the original scan, so the table's row
+   * security policies, which read those slots, still apply.
    *
    * @param planner plans a scan with the conditions
    */

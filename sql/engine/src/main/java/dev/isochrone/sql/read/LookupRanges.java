@@ -27,7 +27,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Translates a lookup to disjoint ranges of a table's keys, or of an index's entries. */
+/**
+ * Translates a lookup to disjoint ranges of a table's keys, or of an index's entries.
+ *
+ * <p>A {@link Lookup} asks an index for rows. With an index on {@code (a, b)}, {@code a IN (1, 2)
+ * AND b > 5} has the <b>prefixes</b> {@code [1]} and {@code [2]}, and a lower <b>bound</b>. Each
+ * prefix gives its own ranges. In a table with a locality, keys begin with their home, so each
+ * range is repeated for each home. A range includes its start, and excludes its end.
+ */
 public final class LookupRanges {
   private LookupRanges() {}
 
@@ -110,6 +117,7 @@ public final class LookupRanges {
             .to()
             .filter(bound -> !bound.values().isEmpty())
             .flatMap(bound -> edge(lookup.index(), prefix, bound, bound.isInclusive()));
+    // A lower bound without an edge lies after all keys of the prefix, so no key is in the range.
     boolean isEmpty =
         from.isEmpty()
             ? lower.isPresent()

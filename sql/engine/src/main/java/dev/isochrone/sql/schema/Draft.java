@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 /**
  * Collects changes of definitions in memory, and shows the schema as it would be with them. {@link
  * #apply} then stores all changes at once.
+ *
+ * <p>Every object of SQL, even a view or a type, is stored as a table with a definition. So "table"
+ * here means any object.
  */
 public final class Draft {
   /** How often {@link #apply} tries. A concurrent change of any table makes an attempt fail. */
@@ -43,10 +46,14 @@ public final class Draft {
       new Grouping<>(TableSpec::id, spec -> List.of(spec.name()));
 
   private final Schema basis;
+  /** The tables of the basis, by id. */
   private final SharedMap<Integer, TableSpec> original;
+  /** The tables with the changes so far, by id. */
   private SharedMap<Integer, TableSpec> specs;
+  /** The ids of the tables that this draft creates, changes or drops. */
   private final Set<Integer> touched = new TreeSet<>();
   private final Set<Integer> created = new HashSet<>();
+  /** Gives ids to new tables. If it is empty, they count up from {@code lastId}. */
   private final Optional<ToIntFunction<TableName>> ids;
   private int lastId;
   private Schema schema;
@@ -114,7 +121,10 @@ public final class Draft {
     return schema;
   }
 
-  /** An id for a new table. The store gives it another one. */
+  /**
+   * A provisional id for a new table. The store gives the table its final id when it stores the
+   * change.
+   */
   public int newTableId(TableName name) {
     int id = ids.isPresent() ? ids.get().applyAsInt(name) : ++lastId;
     created.add(id);
@@ -160,8 +170,9 @@ public final class Draft {
   }
 
   /**
-   * Adds the tables that {@link Arrivals} has fitted. A table that keeps its stored rows keeps its
-   * id. The others become new tables, with ids above {@code lastKeptId}.
+   * Adds the tables that a restore or an undrop brings back, after {@link Arrivals} has fitted them
+   * into the present schema. A table that keeps its stored rows keeps its id. The others become new
+   * tables, with ids above {@code lastKeptId}.
    */
   public void bringBack(
       Collection<TableSpec> tables, Predicate<TableSpec> keepsRows, int lastKeptId) {
@@ -178,7 +189,8 @@ public final class Draft {
   /**
    * Adds copies of objects, which refer to each other as the originals do.
    *
-   * @param salt random; the ids of the copies follow from it
+   * @param salt random. Definitions refer to objects by random numbers, which are not the ids of
+   * their tables. A copy's number is that of its original, mixed with this salt
    */
   public void copy(List<SqlObject> originals, UnaryOperator<TableName> names, long salt) {
     for (SqlObject original : originals) {

@@ -19,8 +19,15 @@ import java.util.Optional;
  *     {@code SET STORAGE}, and the others are options such as {@code fillfactor}
  */
 public record Hints(ImmutableMap<String, String> values) {
+  /** The hint that marks the index by which {@code CLUSTER} would order its table. */
   public static final String CLUSTERED = "CLUSTER";
 
+  /**
+   * Reads the hints of a table or of one of its parts. They are stored as one comment, {@code
+   * name=value,name=value}.
+   *
+   * @param subject 0 for the object itself, a column's number, or the negated number of an index
+   */
   public static Hints of(ObjectDefinition definition, int subject) {
     String text = definition.comments().getOrDefault(ObjectDefinition.HINT_SUBJECTS + subject, "");
     return new Hints(

@@ -32,8 +32,9 @@ public record Protection(
 
   public enum Flag {
     /**
-     * The owner has an owner's rights. Without this flag, the owner is only a name: it has used a
-     * grant of the cluster, and gains nothing from being the owner.
+     * The owner has an owner's rights. Without this flag, the owner is only a name: the role has
+     * created the object by virtue of a grant of the cluster, and gains nothing from being the
+     * owner.
      */
     OWNED,
     /**
@@ -97,7 +98,10 @@ public record Protection(
         role, flags, acl.map(replace), defaults, Maps.transformValues(columns, replace::apply));
   }
 
-  /** Without what a role holds, has passed on, or would give to its new objects. */
+  /**
+   * Returns the protection without a role: without the privileges that the role holds, those that
+   * it has granted to others, and its default privileges for new objects.
+   */
   public Protection without(String role) {
     Optional<Acl> rest = acl.map(own -> own.without(role).rootedAt(owner));
     return new Protection(

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The directory for the files of a node's statements and transactions, and their quota.
+ * The directory for the temporary files of a node's statements and transactions, and their quota.
+ * These files take the rows that don't fit in memory, for example those of a large sort.
  * Thread-safe.
  */
 public final class SpillSpace {
@@ -22,6 +23,7 @@ public final class SpillSpace {
   private final LongAdder writtenBytes = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
 
+  /** Creates a space that takes the free bytes from the directory's file system. */
   public SpillSpace(Path directory) {
     this(directory, directory.toFile()::getUsableSpace);
   }
@@ -47,7 +49,7 @@ public final class SpillSpace {
     return usedBytes.get();
   }
 
-  /** What all files have taken so far. */
+  /** The bytes that were written to all files so far, including the files that are gone. */
   public long writtenBytes() {
     return writtenBytes.sum();
   }

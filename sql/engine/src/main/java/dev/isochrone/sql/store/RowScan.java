@@ -12,24 +12,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rows of a table that a scan asks for. It returns at least these, each once.
+ * A request to the store for rows of a table. The store returns at least the rows that it asks for,
+ * each once.
  *
  * @param ranges disjoint. Without an order, a range is cheap only within a partition key
  * @param order if it is empty, the rows have no useful order
- * @param filter for the indexes of a multi-master table, which each copy derives
+ * @param filter selects rows by an index of a multi-master table. Such an index has no table of
+ * entries to scan, because each replica derives it from its own rows
  * @param isToEnd whether the caller takes all rows. The store then reads ahead, in all homes at
- *     once
+ * once
  */
 public record RowScan(
     List<ScanRange> ranges, Optional<Order> order, Optional<IndexFilter> filter, boolean isToEnd) {
   public static final RowScan ALL = of(List.of(ScanRange.ALL));
 
   /**
-   * An order by key. With {@code ORDERED_READS}, a scan costs only as much as the rows that its
-   * caller takes.
+   * An order by key. With the format feature {@code ORDERED_READS}, a scan costs only as much as
+   * the rows that its caller takes.
    *
    * @param skipped the number of leading key components that the order ignores, such as an index's
-   *     bucket. The prefix of each range has them
+   * bucket. The prefix of each range must contain these components
    * @param rowsExpected how many rows the caller probably takes; it may take more
    */
   public record Order(int skipped, ScanDirection direction, int rowsExpected) {

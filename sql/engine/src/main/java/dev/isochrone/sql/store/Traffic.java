@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What a statement has asked of each region. Thread-safe. */
+/** What a statement has asked of each region, for {@code EXPLAIN ANALYZE}. Thread-safe. */
 public final class Traffic {
   /**
    * The figures of some requests.
@@ -39,7 +39,10 @@ public final class Traffic {
 
   private volatile boolean hasReadCopies;
 
-  /** Notes a read that any replica may serve, whatever the level of its transaction. */
+  /**
+   * Notes a read that any replica may serve, whatever the level of its transaction. The statement's
+   * result may then be stale, even in a strong transaction.
+   */
   public void onCopyRead() {
     hasReadCopies = true;
   }

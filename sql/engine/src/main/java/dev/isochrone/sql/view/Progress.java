@@ -20,15 +20,22 @@ import java.util.UUID;
  * How far a materialized view has come. It is a row of the view's hidden table, and commits with
  * the view's rows, so no change counts twice. Its lock lets one writer at a time change the view.
  *
+ * <p>A refresh computes the view anew. A <b>continuous</b> view then follows the feed of its source
+ * table in steps, each of which applies some changes.
+ *
  * @param moment the rows are the query's result as of this time
  * @param token where to continue in the feed of the source table; empty until the first step after
  * a refresh
  * @param sourceId the id of a continuous view's source table. A load changes that id, and the view
  * then needs a refresh
- * @param lineage see {@link Store#lineage}. If it changes, the view needs a refresh, too
+ * @param lineage the {@link Store#lineage}, which differs between clusters and changes with each
+ * failover, since a failover may take back rows. If it changes, the view needs a refresh, too
  */
 public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lineage) {
-  /** No group has this id. */
+  /**
+   * The hidden table's other rows hold the aggregates of the view's groups, and no group has this
+   * id.
+   */
   private static final UUID ID = new UUID(0, 0);
 
   public static final Key KEY = StateRows.key(ID);

@@ -16,7 +16,10 @@ import java.util.Set;
 /**
  * The positions of the sequences that only one session can use: those that its transaction has
  * created or restarted, or temporary ones. They advance in memory, without a stored counter. A
- * rollback to a savepoint repeats no value. Not thread-safe.
+ * rollback to a savepoint repeats no value.
+ *
+ * <p>Positions are kept for each <b>generation</b> of a sequence, because a rollback can undo a
+ * restart. The sequence then continues where its earlier generation stood. Not thread-safe.
  */
 public final class PrivateSequences {
   /** A sequence between two restarts. Each restart raises the number. */
@@ -28,6 +31,10 @@ public final class PrivateSequences {
 
   private final Map<Generation, Restart> positions = new HashMap<>();
 
+  /**
+   * Returns the sequence's last value, or its starting point if it has given no value in this
+   * generation.
+   */
   public Restart position(Sequence sequence) {
     return positions.getOrDefault(Generation.of(sequence), sequence.definition().restart());
   }
@@ -72,7 +79,10 @@ public final class PrivateSequences {
     return positions.isEmpty();
   }
 
-  /** Moves the positions into the definitions. */
+  /**
+   * Writes the positions into the sequences' definitions in the draft, which holds the
+   * transaction's uncommitted DDL.
+   */
   void saveTo(Draft draft) {
     for (Generation generation : positions.keySet()) {
       find(draft.basis(), generation.oid())

@@ -66,7 +66,11 @@ import org.jspecify.annotations.Nullable;
  * <li>It <b>closes</b> a table, which keeps all other writers out, before it relies on all of the
  * table's rows, for example to build an index.
  * <li>Its writes to a closed, new or temporary table go to an {@code Overlay}, which can spill to
- * disk. So do all writes of a large transaction that stores its locks.
+ * disk. So do all writes of a large transaction that stores its locks. An overlay is <b>whole</b>
+ * if no stored row counts, because the table is new, truncated or rewritten.
+ * <li>The commit <b>uploads</b> each table's writes in one of three roles: as a {@code NEW} table,
+ * as the {@code REPLACEMENT} of an existing table whose overlay is whole, or as a {@code PATCH} of
+ * its rows.
  * </ul>
  *
  * <p>It also keeps the session's temporary tables and notification channels, and a few logs that
@@ -89,11 +93,18 @@ public final class Workspace {
   private final Store store;
   private final Supplier<Schema> committed;
   private final Supplier<Scratch> scratches;
+  /**
+   * The memory and files of all overlays. It numbers their writes, so that one number, a mark,
+   * names a state of all of them.
+   */
   private final Scratch scratch;
   private final Budget budget;
+  /** The transaction's DDL, for other residency domains to repeat at the commit. */
   private final DomainLog domainLog;
   private final SessionChannels channels;
+  /** The changes of schema and rights, whose outcome the audit log must get. */
   private final CommandLog commands;
+  /** What running writes must know of the statements that their triggers and functions run. */
   private final Nesting nesting = new Nesting();
   private final SessionLocks locks;
   private final Runnable checkCancelled;
@@ -123,9 +134,13 @@ public final class Workspace {
   /** Null until a table is closed or the commit is staged. */
   private @Nullable StagedCommit staged;
 
+  /** Where the transaction may have rows that are not in the home of their parent row. */
   private Strays strays = Strays.NONE;
 
-  /** The mark of the rows at the last commit. */
+  /**
+   * The mark of the scratch at the last commit. The end of a transaction rolls back to it, so only
+   * committed rows of temporary tables stay.
+   */
   private long committedRows;
 
   /**
@@ -250,6 +265,10 @@ public final class Workspace {
     return rebase().orElseGet(() -> Objects.requireNonNull(definitions));
   }
 
+  /**
+   * Moves the edits onto the newest schema. Empty if they conflict with it; they then stay on their
+   * former basis.
+   */
   private Optional<PrivateSchema> rebase() {
     Schema newest = basis();
     PrivateSchema last = definitions == null ? new PrivateSchema(newest) : definitions;
@@ -383,7 +402,10 @@ public final class Workspace {
     return needsStages() || tables.stream().anyMatch(table -> locks.excludesWriters(table.spec()));
   }
 
-  /** Lifts the limits of all tables without closing them. Their next writes need {@link #patch}. */
+  /**
+   * Lifts the limits on the size of the transaction without closing tables: the store keeps its row
+   * locks in the staged commit from now on. Call {@link #patch} for a table before its next write.
+   */
   public void storeLocks(StoreTransaction transaction) {
     storesLocks = true;
     transaction.storeLocksIn(staged());

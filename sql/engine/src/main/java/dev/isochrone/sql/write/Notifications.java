@@ -15,7 +15,13 @@ import dev.isochrone.sql.workspace.SessionChannels;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code LISTEN}, {@code UNLISTEN}, {@code NOTIFY} and their functions. */
+/**
+ * {@code LISTEN}, {@code UNLISTEN}, {@code NOTIFY} and their functions.
+ *
+ * <p>A session collects its notifications, and writes them when its transaction commits. Code that
+ * runs for a gRPC request, such as a trigger, has no SQL session around it, and its transaction is
+ * <i>bounded</i>. It can notify, but not listen.
+ */
 public final class Notifications {
   private static final int CHANNEL_BYTES_MAX = 63;
   private static final int PAYLOAD_BYTES_MAX = 7_999;

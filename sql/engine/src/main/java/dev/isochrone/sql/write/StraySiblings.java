@@ -23,13 +23,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces a unique index that includes the {@code home_of} column across homes. Equal values in
- * such an index mean the same parent, and so normally the same home. Therefore the index has no
- * claims, which would reserve its values in all homes.
+ * Enforces a unique index across homes, in a table whose rows have the home of their parent row.
+ * The option {@code home_of} names the foreign key column that leads to this parent. If the index
+ * includes that column, equal values mean the same parent, and so normally the same home. Therefore
+ * the index has no claims, which would reserve its values in all homes.
  *
- * <p>But a child can be away from its parent for a while, as one of the {@link Strays}. While that
- * is possible, this class looks for duplicates in the other homes. Otherwise it reads nothing. Here
- * a <b>sibling</b> is a child of the same parent.
+ * <p>But a child can be away from its parent for a while, for example between a move of the parent
+ * and that of its children. Such children are {@link Strays}. While there may be any, this class
+ * looks for duplicates in the other homes. Otherwise it reads nothing. Here a <b>sibling</b> is a
+ * child of the same parent.
  */
 public record StraySiblings(Index index, SqlTransaction transaction, Context context) {
   /** Whether only the common home of siblings keeps the values of an index unique. */
@@ -115,6 +117,10 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
         : index.entry(row).map(Row::key).filter(EntryCodec::isUnique);
   }
 
+  /**
+   * The other homes in which siblings of a row in this home may be; none unless there may be
+   * strays.
+   */
   private List<String> otherHomes(String own) {
     return reader().homesOf(index.table()).around(List.of(own)).stream()
         .filter(home -> !home.equals(own))

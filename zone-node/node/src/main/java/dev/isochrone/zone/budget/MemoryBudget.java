@@ -3,14 +3,14 @@ package dev.isochrone.zone.budget;
 import java.util.Arrays;
 
 /**
- * Divides a node's heap among everything that grows with partitions or load. The engine's cache
- * comes first, and all other parts are fractions of the rest. They leave room for what the parts
- * cause, such as the copies that a flush makes. Write sessions, messages in transit and unwritten
- * history are not in the budget.
+ * Divides a node's heap among everything that grows with partitions or load. The storage engine's
+ * cache comes first, and all other parts are fractions of the rest. The fractions add up to less
+ * than the rest, which leaves room for what the parts cause, such as the copies that a flush makes.
+ * Write sessions, messages in transit and unwritten history are not in the budget.
  *
  * <p>In the default heap, a single partition gets what its own default limits allow.
  *
- * @param engineCacheBytes lowered to half of the heap
+ * @param engineCacheBytes the configured cache; lowered to half of the heap if it is larger
  */
 public record MemoryBudget(long heapBytes, long engineCacheBytes) {
   /** That of a node with default settings. */
@@ -34,6 +34,10 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return heapBytes - engineCacheBytes;
   }
 
+  /**
+   * The part that memtables and scans share. A memtable holds a store's recent writes until a flush
+   * writes them to a file. An open scan keeps its memtables in memory even after that flush.
+   */
   private long memtablesAndScans() {
     return rest() * 7 / 32;
   }

@@ -145,14 +145,20 @@ final class DiskKeys {
     note(Math.min(oldest, key.id()), hasPlainRowKeys);
   }
 
-  /** See {@link Keyring#noteUse}. */
+  /**
+   * Notes that the disk is about to get bytes under this key. Blocks on the disk if the key is
+   * older than the noted one.
+   */
   void onUse(int key) {
     if (key < oldest) {
       noteAlso(key, /* plainRowKeys= */ false);
     }
   }
 
-  /** See {@link Keyring#notePlainRowKeys}. */
+  /**
+   * Notes that the disk is about to get keys of rows in plaintext. Blocks on the disk if it had
+   * none.
+   */
   synchronized void onPlainRowKeys() {
     if (!hasPlainRowKeys) {
       noteAlso(oldest, /* plainRowKeys= */ true);

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Serves operators' calls by passing them on to the leader of the region's controllers.
+ * Registers gRPC methods for operators on a node. The node serves each by passing the call on to
+ * the leader of the region's controllers.
  *
- * @param clients the services of the port for clients
- * @param withoutControllers what a cluster without controllers answers
+ * @param clients the services of the port for clients, to which the methods are added
+ * @param withoutControllers the message with which a cluster without controllers refuses the calls
  */
 public record Relay(
     Services clients, ClusterId cluster, ControllerLink controllers, String withoutControllers) {

@@ -32,7 +32,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads a row from a replica and decodes it for the client. */
+/**
+ * Reads a row from a replica and decodes it for the client.
+ *
+ * @param sealer decrypts the documents of subjects
+ */
 public record LocalRowReader(RowSealer sealer) {
   static final Refusal CORRUPT =
       Refusal.of(RefusalCode.CORRUPT, "the stored document is corrupt; read from another replica");
@@ -41,6 +45,9 @@ public record LocalRowReader(RowSealer sealer) {
    * The decoded content of a row.
    *
    * @param version the greatest version of the row; empty if it was never written
+   * @param document empty if the row is absent or deleted, or has siblings
+   * @param context only for multi-master rows: names the versions that the reader has seen, so that
+   * its next write replaces exactly these
    */
   public record RowContent(
       Optional<Version> version,
@@ -78,6 +85,8 @@ public record LocalRowReader(RowSealer sealer) {
           table.placement().locality().isHomed()
               ? homedContent(key, version(key, replica, at))
               : multiMasterContent(table, key, replica.records().siblings(key).orThrow());
+      // Check after the read that the replica still owns the row's slot: a split may have given it
+      // away meanwhile.
       return OwnSlots.check(replica.metadata(), key)
           .<Outcome<RowContent>>map(Outcome::refused)
           .orElse(Outcome.done(content));
@@ -92,8 +101,9 @@ public record LocalRowReader(RowSealer sealer) {
    * Reads a row for a strong read at its home. Refuses a version that a later home has written: a
    * region that was failed over can receive such versions before its directory shows the failover.
    *
-   * @param hiddenAfter present while a patch is being written; the read then gets the row without
-   * that patch
+   * @param hiddenAfter present while a staged commit is writing a patch into the table, row by row.
+   * No read may see a part of a patch, so the read then gets the row from history, without that
+   * patch
    */
   Outcome<RowContent> readAtHome(
       LocatedRow row, PartitionReplica leader, Optional<ReadTime> hiddenAfter) {

@@ -182,7 +182,7 @@ public final class Moments {
   /**
    * Refuses a read that no replica can serve.
    *
-   * @param moment empty for a snapshot
+   * @param moment empty for a snapshot read, whose moment the replica chooses
    */
   public Optional<Refusal> check(TableSpec table, Optional<HlcTimestamp> moment) {
     return checkWindow(table).or(() -> moment.flatMap(at -> checkRange(table, at)));
@@ -201,7 +201,12 @@ public final class Moments {
     return start.isAfter(moment) ? Optional.of(gone(start)) : Optional.empty();
   }
 
-  /** Refuses a read of the present if history can't hide the patch that is being applied. */
+  /**
+   * Refuses a read of the present if history can't hide the patch that is being applied. A staged
+   * commit writes its patch row by row, and readers must not see a part of it, so they take the
+   * patched rows' former versions from history. That fails if the replica's history begins after
+   * the patch did.
+   */
   public static Optional<Refusal> checkPatchHidden(TableSpec table, PartitionReplica replica) {
     return table
         .patchedSince()
@@ -209,7 +214,10 @@ public final class Moments {
         .map(any -> PATCH_WITHOUT_HISTORY);
   }
 
-  /** The latest {@link Visibility#lastStep} of all tables. */
+  /**
+   * The time of the latest known step of any staged commit or load, such as the start of a patch or
+   * its publication. Later writes and snapshots must not have earlier times.
+   */
   public HlcTimestamp lastStep(Directory directory) {
     return lastStep.apply(directory);
   }
@@ -236,6 +244,8 @@ public final class Moments {
     // Read this before the floor. Otherwise a copy that ends in between would make the old, high
     // floor look final.
     boolean isCopying = replica.store().history().isCopying(table.id());
+    // A patch appears all at once, at its publication, and not at the times of its versions.
+    // Visibility translates between the stored times and those that readers see.
     Visibility visibility = new Visibility(table);
     HlcTimestamp safe =
         checkPatchHidden(table, replica).isPresent()

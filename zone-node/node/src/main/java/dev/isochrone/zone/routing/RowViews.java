@@ -47,7 +47,11 @@ public final class RowViews {
     return open(table, Optional.empty(), isByColumn);
   }
 
-  /** The same for a read as of a moment. The rows of a predecessor have its last columns. */
+  /**
+   * The same for a read as of a moment. If a truncation, load or rewrite has replaced the table
+   * since then, the read goes to the replaced table, and shows the columns which that table had
+   * last.
+   */
   public ShownRows open(TableName table, Optional<HlcTimestamp> moment, boolean isByColumn) {
     return new ShownRows(
         this,

@@ -44,8 +44,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of a node: it coordinates some, and its leaders take part in any. Thread-safe;
- * never blocks.
+ * Wires together a node's parts for transactions, and passes each incoming call to the part that
+ * serves it. The node has two roles: it coordinates the transactions that begin here, and its
+ * partition leaders take part in the transactions of any node. Thread-safe; never blocks.
  */
 public final class Transactions {
 
@@ -56,6 +57,10 @@ public final class Transactions {
   private final Coordinator coordinator;
   private final Recovery recovery;
   private final Cuts cuts;
+  /**
+   * Restores the row locks of a new leader from the transactions' nodes, because these locks are
+   * only in memory.
+   */
   private final LockRecovery lockRecovery;
   private final LongAdder rowGets = new LongAdder();
   private final LongAdder scans = new LongAdder();
@@ -120,7 +125,10 @@ public final class Transactions {
     return calls.toNode(calls.origin(), to, query, deadline);
   }
 
-  /** Creates the server of fragments. Call it before the node's ports open. */
+  /**
+   * Creates the server of fragments, the parts of query plans that run at the partitions. Call it
+   * before the node's ports open.
+   */
   public <T extends FragmentServer> T serveFragments(BiFunction<Calls, SnapshotReads, T> create) {
     T server = create.apply(calls, reads);
     fragments = server;
@@ -134,7 +142,12 @@ public final class Transactions {
     return answer(partition, call, deadline).future();
   }
 
-  /** Answers the controllers about an open cut, whose directory has this home version. */
+  /**
+   * Answers the controllers about the cut of a failover that is still under way: what an heir's
+   * partition has of the failed region, or whether it has reverted the later writes.
+   *
+   * @param homeVersion that of the directory which has the cut
+   */
   public CompletableFuture<Outcome<CutAnswer>> serve(int partition, Cut cut, int homeVersion) {
     return Step.run(() -> cuts.answer(partition, cut, homeVersion)).future();
   }

@@ -35,6 +35,7 @@ public final class WriteCommandBuilder {
    * can't be stored or does not match the table, and with {@code INVALID_REQUEST} if a causal
    * context belongs to another row.
    *
+   * @param places the home and stored key of each row, in the order of the request's rows
    * @param homeVersion that of the directory in which the places were found
    */
   static Outcome<RowCommand.Write> build(
@@ -83,7 +84,10 @@ public final class WriteCommandBuilder {
             refusal.code(), "row[" + i + "]: " + refusal.message(), refusal.retryAfter());
   }
 
-  /** The causal context that the writer has read, if any. A token of another row is refused. */
+  /**
+   * The causal context that the writer has read, if any: the versions of a multi-master row that
+   * this write replaces. A token of another row is refused.
+   */
   private static Outcome<Optional<CausalContext>> causalContext(
       TableSpec table, StoredKey key, RowWrite row) {
     if (row.context().isEmpty()) {
@@ -109,6 +113,10 @@ public final class WriteCommandBuilder {
     }
   }
 
+  /**
+   * Encodes a put or a patch for the log. In a table with the policy {@code merge}, both become
+   * edits of single fields. Other tables take only whole documents.
+   */
   private static Outcome<Bytes> payload(
       TableSpec table, StoredKey key, RowWrite row, RowSealer sealer) {
     if (table.placement().isMerging()) {
@@ -128,7 +136,11 @@ public final class WriteCommandBuilder {
                     + " with a merge, or in a transaction"));
   }
 
-  /** Validates, encodes and seals the document of a row. */
+  /**
+   * Validates and encodes the document of a row, and <i>seals</i> it: encrypts it if the row
+   * belongs to a subject. A chunk, which stores a part of a large value, is not checked against the
+   * table's columns.
+   */
   public static Outcome<Bytes> payload(
       TableSpec table, StoredKey key, Document document, RowSealer sealer) {
     Optional<Refusal> refusal =

@@ -4,7 +4,10 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
 
-/** The answers to requests that concern a departing region. */
+/**
+ * The refusals of requests that concern a departing region: one that is being removed from the
+ * cluster, or was declared lost.
+ */
 public final class DepartureRefusals {
 
   /** For writes and strong reads of its rows. */
@@ -14,7 +17,7 @@ public final class DepartureRefusals {
           "the row's home region leaves the cluster, and the row gets a new home",
           Duration.ofMillis(100));
 
-  /** For its links, once it is sealed. */
+  /** For its links, once it is <i>sealed</i>: the other regions take nothing more from it. */
   public static final Refusal SEALED =
       Refusal.of(
           RefusalCode.REGION_REMOVED,
@@ -27,6 +30,7 @@ public final class DepartureRefusals {
           "this node's region was removed from the cluster",
           Duration.ofMillis(100));
 
+  /** For the departure of one of its partitions that still takes part in a transaction. */
   public static final Refusal HAS_TRANSACTIONS =
       Refusal.later(
           RefusalCode.NOT_READY,

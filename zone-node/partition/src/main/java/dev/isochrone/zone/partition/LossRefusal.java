@@ -5,12 +5,21 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.Lineage;
 import java.time.Duration;
 
-/** Why a partition that lost changes refuses strong reads and writes. */
+/**
+ * The refusals with which a partition answers strong reads and writes after it has lost changes,
+ * because its nodes have started from older disks.
+ */
 public final class LossRefusal {
-  /** Rows must come back first, which takes longer than other retries. */
+  /**
+   * The partition must first take its rows back from other regions, so clients wait longer than for
+   * other retries.
+   */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
-  /** A new leader that is still applying its log gets this for a moment, too. */
+  /**
+   * The partition's log lacks a split or merge that has ended according to the directory. A new
+   * leader that is still applying its log gives this refusal for a moment, too.
+   */
   public static final Refusal OLDER_THAN_LAYOUT =
       Refusal.later(
           RefusalCode.CHANGES_LOST,
@@ -19,6 +28,11 @@ public final class LossRefusal {
 
   private LossRefusal() {}
 
+  /**
+   * The refusal for a loss that another region has shown by having changes which the partition
+   * lacks. A loss is "too old" if other regions may have forgotten deletions that the partition
+   * lacks. The recovery then waits for an operator.
+   */
   public static Refusal of(Lineage.Loss loss) {
     return Refusal.later(
         RefusalCode.CHANGES_LOST,

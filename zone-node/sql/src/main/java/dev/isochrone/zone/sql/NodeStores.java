@@ -24,7 +24,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the stores of a node, which share its view of the tables. Thread-safe. */
+/**
+ * Makes the {@link Store}s of a node. A store is the SQL engine's view of the cluster for one
+ * caller, usually a connection. All stores share the node's view of the tables. Thread-safe.
+ */
 public final class NodeStores {
   private final StoreContext context;
   private final DirectoryChanges changes;
@@ -62,7 +65,13 @@ public final class NodeStores {
     return new StatementCalls.Answer(statement.apply(store), store.written());
   }
 
-  /** Does the work of a gateway in another residency domain, and returns its error. It blocks. */
+  /**
+   * Repeats the DDL of a gateway in another residency domain on this domain's rows, which that
+   * gateway may not read. Returns the error, if there is one. It blocks.
+   *
+   * @param hiddenIds for each table whose rows are to be uploaded, the id of the staged commit's
+   * hidden table that takes them
+   */
   public Optional<SqlException> runDelegated(
       Caller caller,
       Region origin,

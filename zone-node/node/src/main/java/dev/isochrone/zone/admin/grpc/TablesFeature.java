@@ -50,7 +50,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** {@code isochrone.v1.Tables}: passes changes of tables and domains on to the controllers. */
+/**
+ * The service {@code isochrone.v1.Tables}. It passes changes of tables and residency domains on to
+ * the controllers. The controllers can't read SQL's definitions, so this node itself runs the
+ * undrops of SQL's objects, rows and columns.
+ */
 public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements NodeFeature {
   private static final String WITHOUT_CONTROLLERS =
       "this cluster has no controllers; its tables and domains are defined in the cluster file of its nodes";

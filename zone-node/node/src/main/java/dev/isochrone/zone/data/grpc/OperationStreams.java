@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open operation streams of clients and other gateways. A stream lives as long as its
- * connection, so a node must close the streams before its servers. Thread-safe.
+ * The open operation streams of clients and other gateways. An operation stream is one gRPC call
+ * that carries many gets and writes, and their answers. It lives as long as its connection, so a
+ * node must close the streams before its servers. Thread-safe.
  */
 public final class OperationStreams implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OperationStreams.class);

@@ -16,8 +16,9 @@ public record NodeStats(RequestStats clients, RequestStats gateways, LinkStats l
   }
 
   /**
-   * The number of requests so far, without scans. Long work gives way to these requests; scans
-   * don't count, because long work makes scans itself.
+   * The number of requests so far, without scans. Long-running background work rests between its
+   * steps while this number rises, to give way to these requests. Scans don't count, because that
+   * work makes scans itself.
    */
   public long countRowRequests() {
     return Arrays.stream(RequestKind.values())

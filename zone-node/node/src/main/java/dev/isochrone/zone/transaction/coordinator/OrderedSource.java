@@ -25,14 +25,19 @@ import java.util.NavigableSet;
 import java.util.Optional;
 
 /**
- * One sorted stream of keys that an {@link OrderedScan} merges with others. All its keys are of one
- * range. Sources are immutable: {@code advance} returns the rest as a new source.
+ * One sorted stream of keys that an {@link OrderedScan} merges with others. That scan returns rows
+ * in the order of their primary keys, although hashing spreads them over all partitions. So it has
+ * a stream for each partition in each home, and one for the transaction's own writes. All keys of a
+ * stream are of one range. Sources are immutable: {@code advance} returns the rest as a new source.
  */
 sealed interface OrderedSource {
   /**
    * One of the scan's ranges.
    *
-   * @param skippedBytes the length of the prefix of its tuples that the order ignores
+   * @param number orders the ranges of a scan, for rows that would otherwise tie
+   * @param skippedBytes the length of the prefix of its encoded primary keys that the order
+   * ignores. For example, the ranges ('eu', ...) and ('us', ...) can be merged by their second
+   * components
    */
   record Range(int number, int skippedBytes, ScanDirection direction) {}
 
@@ -71,7 +76,10 @@ sealed interface OrderedSource {
       ImmutableList<KeyedRow> rows,
       StoredKeyRange unread)
       implements OrderedSource {
-    /** A range in a home, before it is {@linkplain #route routed}. */
+    /**
+     * A range in a home, before it is {@linkplain #route routed}. Until then, its partition number
+     * 0 is only a placeholder.
+     */
     static Stored of(Range range, Origin home, RangeLocation location, StoredKeyRange keys) {
       return new Stored(
           range,
@@ -94,7 +102,9 @@ sealed interface OrderedSource {
       return new Stored(range, partition, slots, rows.subList(1, rows.size()), unread);
     }
 
-    /** Whether it has more to read, and less than half a page of this size. */
+    /**
+     * Whether it has more to read, and its buffered rows fill less than half a page of this size.
+     */
     boolean isLow(int pageRows, int pageBytes) {
       return !unread.isEmpty()
           && 2 * rows.size() < pageRows
@@ -117,7 +127,10 @@ sealed interface OrderedSource {
               .orElseGet(() -> unread.below(unread.from())));
     }
 
-    /** Divides its slots among their partitions. The first part keeps the rows. */
+    /**
+     * Divides the source into one source for each partition that owns some of its slots. The first
+     * of them keeps the buffered rows.
+     */
     List<Stored> route(Routes routes) throws RefusedException {
       RegionEntry home =
           routes

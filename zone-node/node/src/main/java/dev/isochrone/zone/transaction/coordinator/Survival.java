@@ -31,9 +31,10 @@ import java.util.function.Supplier;
  * acknowledged only when no failover would lose it. Never blocks.
  *
  * <p>A commit over regions has usually left its writes with the standbys before it committed, as
- * intents. Any other commit waits until its region's standbys have resolved its time, that is, have
- * all versions up to it. It waits after it has applied, because while it is prepared it holds the
- * resolved timestamp below that time.
+ * <b>intents</b>: copies that a standby keeps for the case that it inherits the rows. Any other
+ * commit waits until its region's standbys have resolved its time, that is, have all versions up to
+ * it. The commit waits only after its partitions have applied it, because while it is prepared it
+ * holds the resolved timestamp below that time.
  *
  * @param limit gives the end of a wait that begins now
  * @param mayRepeat false once the caller has given up
@@ -43,7 +44,10 @@ record Survival(
   /** Long enough for the controllers to replace a standby. */
   static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-  /** Each attempt waits for the standbys of its moment, so a short one follows a change soon. */
+  /**
+   * The limit of one call. A call waits for the regions that are standbys when it arrives, so with
+   * short calls the wait soon turns to a new standby.
+   */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
 
   /**
@@ -86,10 +90,13 @@ record Survival(
   }
 
   /**
-   * Sends the wait to every log of a region, and ends with the first success. A cut is only as late
-   * as the region's slowest partition, so each log must close the time at once, which the call
-   * makes it do. The log whose batch reaches the standby last is the first to hear that all batches
-   * have arrived.
+   * Sends the wait to every Raft log of a region, and ends with the first success. Several
+   * partitions can share a log.
+   *
+   * <p>A failover keeps a region's writes only up to the time that its slowest partition has closed
+   * and sent. So each log must close the commit's time at once, which the call makes it do. One
+   * success is enough, because it says that the standby has the batches of all logs. The log whose
+   * batch reaches the standby last is the first to hear that.
    */
   private Step<Reply> askLogs(OriginPartition written, Call call, TimeLimit end) {
     AtomicBoolean isAnswered = new AtomicBoolean();

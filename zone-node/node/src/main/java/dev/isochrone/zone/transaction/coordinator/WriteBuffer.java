@@ -79,7 +79,9 @@ final class WriteBuffer {
   }
 
   private final PayloadFile payloads;
+  /** The last write of each row, except for the writes in blocks. */
   private final NavigableMap<StoredKey, BufferedWrite> newest = new TreeMap<>();
+  /** All writes outside blocks, also the replaced ones, in the order of their numbers. */
   private final List<BufferedWrite> inOrder = new ArrayList<>();
 
   /** The numbers of the open marks, ascending. */
@@ -90,7 +92,10 @@ final class WriteBuffer {
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
 
-  /** The written rows by tuple, for the tables that were read in this order. */
+  /**
+   * The written rows in the order of their primary keys (tuples), for the tables that were read in
+   * this order. {@code newest} orders rows by slot first.
+   */
   private final Map<Integer, NavigableSet<StoredKey>> byTuple = new HashMap<>();
 
   /** By the ids of their tables. A block is newer than its table's single writes. */
@@ -101,14 +106,22 @@ final class WriteBuffer {
 
   private long nextNumber;
   private int nextSweepSize = SWEPT_WRITES_MIN;
+  /** The size of the keys and payloads in {@code newest}. */
   private long bytes;
   private long keyBytes;
   private long blockWrites;
   private long blockBytes;
   private long heapPayloadBytes;
+  /**
+   * When {@code heapPayloadBytes} reaches this size, the next statement sweeps, and spills if need
+   * be.
+   */
   private long nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
 
-  /** The directory that has placed all writes; null if there are none, or if several have. */
+  /**
+   * The directory by which the homes of all writes were found; null if there are no writes, or if
+   * several directories were used.
+   */
   private @Nullable Directory placedBy;
 
   WriteBuffer(PayloadFile payloads) {
@@ -124,11 +137,15 @@ final class WriteBuffer {
     return payloads.readAll(newest.values());
   }
 
-  /** The keys from which updates may have moved rows away. */
+  /**
+   * The keys that rows had before an update changed their keys. The commit marks the writes to
+   * these keys, so that the next holder of their locks learns that the row has moved.
+   */
   Set<StoredKey> formerKeys() {
     return formerKeys;
   }
 
+  /** The table definitions on which the transaction depends. */
   SchemaVersions schemas() {
     return schemas;
   }
@@ -211,7 +228,8 @@ final class WriteBuffer {
 
   /**
    * The tables that keep a commit waiting: closed tables that the transaction writes, and sealed
-   * tables on which it depends at all. A staged commit seals a table just before it publishes.
+   * tables on which it depends at all. A table is <b>sealed</b> once its load or staged commit has
+   * reached the last step, so that other nodes may already know its new state.
    */
   List<TableSpec> closedTables(Directory directory) {
     return schemas.tableIds().stream()

@@ -61,7 +61,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists and erases rows of transactional tables that were deleted before an erasure, at their
  * leader. An erasure must find these rows too, because history still has their content. A row also
- * counts as deleted if the store has only conflict records of it. Thread-safe; never blocks.
+ * counts as deleted if the store has only conflict records of it.
+ *
+ * <p>A list comes in pages. Each page is read within one <b>segment</b>, a contiguous part of the
+ * range that lies in one partition. A large value of a row is stored in further rows, its
+ * <b>chunks</b>, which are not listed, but are erased with their row. Thread-safe; never blocks.
  *
  * @param examinedRows counts the stored rows that lists read
  */
@@ -129,7 +133,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
     final ScanSegment segment;
     final PartitionEntry partition;
     final PartitionReplica leader;
-    /** The latest erasure among the rows that were read. */
+    /** Of the rows that were read and are erased already, the one that was erased last. */
     @Nullable KeyedRow lastErasure;
 
     Search(Query query, Optional<ResumeToken> resume) throws RefusedException {
@@ -179,6 +183,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
           .map(this::tokenAt);
     }
 
+    /** The moments as of which the leader can read this home's rows of the table. */
     Moments.Span span() {
       return gateway
           .moments()
@@ -335,6 +340,10 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
         .future();
   }
 
+  /**
+   * Adds to {@code traces} the writes that erase the deleted rows and their chunks. Returns how
+   * many of the rows it has handled.
+   */
   private int addTraces(
       Routes routes, PartitionReplica leader, List<LocatedRow> rows, List<RowEraser.Trace> traces)
       throws RefusedException, FormatException {

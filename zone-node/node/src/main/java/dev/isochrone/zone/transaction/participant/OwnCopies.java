@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the newest versions of rows from this node's replicas, also if their homes are far away.
- * For a table that has been closed since {@code upTo}, these are the versions that its homes have.
- * Blocks on the disk.
+ * Reads the newest versions of rows from this node's replicas, also if their homes are far away. It
+ * is meant for a table that a load or staged commit has closed to other writers. If the table has
+ * taken no writes since {@code upTo}, and the replicas have all versions up to that time, then the
+ * copies equal the rows at their homes. Blocks on the disk.
  */
 record OwnCopies(SnapshotReads reads, HlcTimestamp upTo) {
   /** Empty if a replica is missing or behind, or if rows of the table may have changed homes. */

@@ -55,6 +55,13 @@ import java.util.function.LongSupplier;
  * <b>primary</b> is the participant that keeps the <b>verdict</b>: the record that the transaction
  * has committed. Over regions, a participant in another region, the <b>deputy</b>, keeps it too.
  * These two are the <b>deciders</b>.
+ *
+ * <p>Each step is a command in a partition's log. PREPARE stores a participant's writes, COMMIT
+ * stores the verdict at a decider, and DECIDE commits or drops a participant's prepared writes. A
+ * decider whose partner is silent logs a PROMISE, before it asks the global directory to decide.
+ *
+ * <p>A commit that may be repeated has another id than its transaction. The <b>owner</b> of a call
+ * is then the transaction, under whose id the locks are held.
  */
 public final class Participant {
 
@@ -71,7 +78,10 @@ public final class Participant {
           RefusalCode.OUTCOME_UNKNOWN,
           "the commit was logged, but its region may have been failed over meanwhile");
 
-  /** The primary stays prepared while another participant waits for its standbys. */
+  /**
+   * Bounds the wait before a prepare, because the primary stays prepared while another participant
+   * waits for its standbys.
+   */
   private static final Duration STANDBY_WAIT_MAX = Duration.ofSeconds(3);
 
   private final Homes homes;
@@ -160,9 +170,10 @@ public final class Participant {
   }
 
   /**
-   * Waits until no cut can take away what a transaction has read. This comes before the prepare,
-   * because a prepare holds the resolved timestamp back: two transactions that waited after
-   * preparing could wait for each other.
+   * Waits until no cut can take away what a transaction has read: the standbys have the region's
+   * versions up to {@code upTo}. MIN means that there is nothing to wait for. This comes before the
+   * prepare, because a prepare holds the resolved timestamp back: two transactions that waited
+   * after preparing could wait for each other.
    */
   private Step<Reply> awaitReads(PartitionReplica leader, HlcTimestamp upTo, TimeLimit deadline) {
     if (upTo.equals(HlcTimestamp.MIN)) {
@@ -193,8 +204,10 @@ public final class Participant {
   }
 
   /**
-   * Checks removed parents and scanned ranges, now that the prepare has locked them. Every refusal
-   * is a conflict, because a transient one would make the caller send the prepare again.
+   * Makes two checks, now that the prepare has locked its rows. No other commit may have checked a
+   * foreign key against a parent row that this one removes, since this one searched for that row's
+   * children. And the ranges that the transaction has scanned must be unchanged. Every refusal is a
+   * conflict, because a transient one would make the caller send the prepare again.
    */
   private Step<Reply> validate(
       PartitionReplica leader, Call.Prepare prepare, HlcTimestamp preparedAt)
@@ -206,6 +219,7 @@ public final class Participant {
         .map(any -> new Reply.Done(preparedAt));
   }
 
+  /** Waits until a version that the partition has written meets a write concern. */
   private Step<Reply> replicate(PartitionReplica leader, Call.Replicate call, TimeLimit answerBy)
       throws RefusedException {
     LocatedRow row = homes.routes().locate(call.key());
@@ -368,6 +382,11 @@ public final class Participant {
         && homes.routes().isFailedOver(homes.self().region().origin());
   }
 
+  /**
+   * Tells how a transaction has ended at this decider. Since "no record" means aborted, the log
+   * must have frozen the home version that the caller names, so that no PREPARE can follow the
+   * answer. A partition is <i>departing</i> if its region is leaving the cluster.
+   */
   private static Step<Reply> inquire(PartitionReplica decider, Call.Inquire inquire) {
     if (decider.metadata().parts().freeze().homeVersion() < inquire.frozen()
         && !decider.metadata().isDeparting()) {

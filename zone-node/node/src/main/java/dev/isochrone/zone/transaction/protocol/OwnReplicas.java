@@ -8,15 +8,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads rows from this node's replicas, on the caller's thread. The caller gets the time of a read
- * from the leader. A follower can serve the read once it has closed that time. A read returns
- * nothing if it would have to wait. Thread-safe; blocks on the disk.
+ * Reads rows for a transaction from this node's replicas, on the caller's thread, which saves a
+ * call to the leader.
+ *
+ * <p>A transaction reads as of a time, which it gets from an earlier answer of a leader. A follower
+ * can serve such a read once it has applied a closed timestamp at or after that time. A read
+ * returns nothing if it would have to wait or refuse, and the caller then asks the leader.
+ * Thread-safe; blocks on the disk.
  */
 public interface OwnReplicas {
   /** Returns false for a short pause after a follower on this node fails a read because it lags. */
   boolean areFollowersCurrent();
 
-  /** Returns true if this node leads the partition, or follows it and is current. */
+  /**
+   * Returns true if this node leads the partition, or follows it while {@code areFollowersCurrent}
+   * holds.
+   */
   boolean mayRead(int partition);
 
   /** Returns a time for reads that includes all writes up to the leader's answer. */
@@ -25,12 +32,16 @@ public interface OwnReplicas {
   /** Reads rows that share their table, home and partition. */
   Optional<Reply.Rows> get(LocatedRow first, List<StoredKey> keys, HlcTimestamp at);
 
-  /** Reads the first rows of a range. The range has the same partition key as the given row. */
+  /**
+   * Reads the first rows of the scan's range. The range lies within one partition key, and {@code
+   * any} is a row with that partition key.
+   */
   Optional<Reply.Rows> scan(LocatedRow any, Call.Scan scan);
 
   /**
    * Reads the newest copies of rows of one table, whatever their homes. Returns nothing unless the
-   * replicas have every version up to a time.
+   * replicas have every version up to {@code upTo}. If the table has taken no writes since then,
+   * the copies equal the rows at their homes.
    */
   Optional<List<KeyedRow>> getCopies(List<PlacedKey> keys, HlcTimestamp upTo);
 }

@@ -35,8 +35,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the transactions that their coordinators have left on this node. Every half second, it
- * checks each record that has lasted so long:
+ * Ends the transactions that their coordinators have abandoned on this node, for example by a
+ * crash.
+ *
+ * <p>A two-phase commit leaves records in the partitions that take part. A <b>prepare</b> keeps a
+ * partition's share of the writes until the outcome is known. The <b>primary</b> is the participant
+ * that keeps the <b>verdict</b>, the record that a transaction has committed. Over regions, the
+ * <b>deputy</b> in another region keeps it too, and standbys keep the writes as <b>intents</b>. A
+ * <b>hold</b> is a prepare that keeps writers from an empty table until the next freeze.
+ *
+ * <p>If a primary or deputy is silent for ten seconds, {@link Verdicts} <b>appeals</b>: it asks the
+ * global directory for a <b>ruling</b> on the transaction. A primary or deputy logs a
+ * <b>promise</b> before it appeals, and a deputy with a promise ignores a later COMMIT.
+ *
+ * <p>Every half second, this class checks each lock and record that has lasted so long:
  *
  * <pre>
  *   what                       asks             then
@@ -50,14 +62,8 @@ import org.jspecify.annotations.Nullable;
  *   a promise                  the primary      releases it in the same case
  * </pre>
  *
- * <p>The <b>primary</b> is the participant that keeps the <b>verdict</b>, the record that a
- * transaction has committed. Over regions, the <b>deputy</b> in another region keeps it too, and
- * standbys keep the writes as <b>intents</b>. A <b>hold</b> keeps writers from an empty table until
- * the next freeze. A <b>promise</b> is logged before an appeal to the global directory.
- *
  * <p>Wrongly taking a coordinator for dead costs only the transaction, because the primary's log
- * orders the abort and the commit. If a primary or deputy is silent for ten seconds, {@link
- * Verdicts} appeals to the global directory. Call {@link #tick} from one thread; it never blocks.
+ * orders the abort and the commit. Call {@link #tick} from one thread; it never blocks.
  */
 public final class Recovery {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -77,10 +83,17 @@ public final class Recovery {
 
   /** What is known of a subject since this node first saw it. */
   private final class Watch {
+    /** After this, the primary aborts its prepare even if the coordinator still answers. */
     final TimeLimit preparedLimit = calls.in(PREPARED_MAX);
     final long begunNanos = preparedLimit.ticker().nanos();
+    /** When the next attempt is due. */
     volatile TimeLimit next = calls.in(PAUSE);
+    /**
+     * After this, a silent coordinator counts as dead, and a hold as stuck. Each answer of the
+     * coordinator restarts it.
+     */
     volatile TimeLimit silenceLimit = calls.in(SILENCE_MAX);
+    /** After this, an attempt may appeal. Each attempt that is not refused restarts it. */
     volatile TimeLimit doubtLimit = calls.in(DOUBT_MAX);
     volatile boolean isAsking;
 
@@ -273,6 +286,10 @@ public final class Recovery {
         .then(verdict -> follow(own, id, verdict));
   }
 
+  /**
+   * Commits or aborts the partition's prepare, as the reply says. {@code Waiting} means that the
+   * outcome is still open, and changes nothing.
+   */
   private Step<Reply> follow(OriginPartition own, TransactionId id, Reply verdict) {
     if (verdict instanceof Reply.Waiting) {
       return Step.done(verdict);

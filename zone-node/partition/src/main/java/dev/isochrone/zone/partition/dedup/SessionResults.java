@@ -8,9 +8,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one session, ascending by sequence. Nearly every write adds a result at the end
- * and drops the first one, which takes constant time here. Any other insertion moves the results
- * behind it. Not thread-safe.
+ * The cached results of the writes of one client session. A client numbers its writes by
+ * <b>sequence</b>, and a repeated write gets its cached result instead of being applied again.
+ *
+ * <p>The results ascend by sequence. Nearly every write adds a result at the end and drops the
+ * first one, which takes constant time here. Any other insertion moves the results behind it. Not
+ * thread-safe.
  */
 final class SessionResults {
   private static final int ROOM_MIN = 4;

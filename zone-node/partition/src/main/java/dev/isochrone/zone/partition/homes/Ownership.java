@@ -28,7 +28,16 @@ import java.util.Optional;
  * <p>A former home logs a freeze after its last writes, so a new home serves a row once it has
  * received that freeze from every former home. For example, if home version 7 moves a row from
  * eu-west to us-east, then us-east refuses the row until it has freeze 7 from all partitions of
- * eu-west. A failed-over former home is not awaited; the heir's own freeze takes its place.
+ * eu-west. {@code Home.former()} lists a row's former homes, each with the home version at which it
+ * lost the row.
+ *
+ * <p>A failed-over former home is not awaited, so its move is called <b>forced</b>; the heir's own
+ * freeze takes the place of its freeze. In transactional tables the heir must also wait while the
+ * failover's cut is <b>open</b>: it first undoes the failed region's versions after the cut, by new
+ * writes called <b>rewrites</b>.
+ *
+ * <p>A region that has joined the cluster later must also wait for its <b>first copy</b> of all
+ * rows of a former home.
  *
  * @param region the region of the replica
  * @param directory the one in which the rows' home was found
@@ -235,6 +244,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     return Duration.ofMillis(Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN + waitedMillis / 8));
   }
 
+  /** The home version of this partition's own last freeze. */
   private int frozen() {
     return metadata.parts().freeze().homeVersion();
   }

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * @param term the Raft term of the entry that closed it
  * @param lineage the partition's stored record of losses and unverified gaps, from the same state
  * @param gaps the gaps that this replica has seen, the newest first
- * @param start when this replica was opened; empty once the log has closed a later time, unless the
- * start lies in a gap that the lineage lacks
+ * @param start when this replica was opened. It stays until the log has closed a later time. If it
+ * then lies in a gap, it stays until the lineage has stored that gap
  */
 public record TimeGaps(
     HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps, Optional<HlcTimestamp> start) {
@@ -58,8 +58,9 @@ public record TimeGaps(
   public TimeGaps after(PartitionMetadata before, PartitionMetadata state) {
     HlcTimestamp next = state.time().closed();
     if (before.identity().isEmpty() || state.lineage().offset() != lineage.offset()) {
-      // Begin anew after a loss, and as long as the partition had no identity. When the child of a
-      // split gets its identity, its closed timestamp goes back to the time of its transfer.
+      // Begin anew after a loss, and as long as the partition had no identity, which means that it
+      // had not got its first state. When the child of a split gets its identity, its closed
+      // timestamp goes back to the time at which it took over its slots.
       return of(state, start.filter(time -> state.identity().isEmpty() || !next.isAfter(time)));
     }
     long nextTerm = next.isAfter(closed) ? state.applied().term() : term;

@@ -118,10 +118,15 @@ final class JointChecks {
           TransactionCommand.Intent.class,
           TransactionCommand.Forget.class);
 
+  /**
+   * An entry that this leader has appended and not applied yet, with the last time that this
+   * partition has given it.
+   */
   private record Appended(ProposalBatch batch, HlcTimestamp end) {}
 
   private final Queue<Appended> unapplied = new ConcurrentLinkedQueue<>();
 
+  /** The checks that have begun, and whose joint writes are not appended yet. */
   @GuardedBy("this") private final Set<Check> open = new HashSet<>();
 
   /**
@@ -175,7 +180,10 @@ final class JointChecks {
     }
   }
 
-  /** Whether another partition may show a joint write that this one has yet to apply. */
+  /**
+   * Whether another partition may show a joint write that this one has yet to apply. Reads of this
+   * partition then wait, so that none sees only a part of the transaction.
+   */
   boolean isBehind() {
     return !unapplied.isEmpty() && Iterables.any(unapplied, entry -> entry.batch().isVisible());
   }

@@ -19,9 +19,13 @@ import java.util.Optional;
 
 /**
  * The unit in which a {@link Sweep} works: a few rows or conflict records of one table that were
- * read together.
+ * read together. The sweep removes a partition's old tombstones and conflict records, and the rows
+ * of dropped tables. It must not remove a tombstone while a region lacks it or can still send an
+ * older version of the row, so a slice first waits until all regions have applied its {@code
+ * point}.
  *
- * @param rule the table's rule when the slice was read
+ * @param rule what the partition's log knew of the table when the slice was read, such as whether
+ * it is dropped
  * @param expired what can be removed once all regions are past {@code point}
  * @param point what the partition had written and received when the slice was read
  * @param hasCandidates whether the slice has anything that can expire, now or later
@@ -36,7 +40,7 @@ record Slice(
   /** Reading so many rows takes a few milliseconds. */
   static final int READ_MAX = 1_000;
 
-  /** With the longest keys, the command has 1 MiB. */
+  /** The most removals in one slice. With the longest keys, their command has 1 MiB. */
   static final int EXPIRED_MAX = 250;
 
   /**
@@ -95,8 +99,8 @@ record Slice(
   }
 
   /**
-   * Whether the row must stay because it has conflict records. A copy of all rows finds these
-   * records only through their row.
+   * Whether the row must stay because it has conflict records. When another region needs a copy of
+   * all the partition's rows, that copy finds these records only through their row.
    */
   private static boolean hasConflicts(Replica replica, ActiveRule rule, KeyedRow row) {
     return !rule.isDropped() && replica.store().conflicts().hasAny(row.key());

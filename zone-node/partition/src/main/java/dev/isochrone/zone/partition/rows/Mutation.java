@@ -12,10 +12,14 @@ import java.util.Optional;
 /**
  * The change that a write makes to one row, or a check of a row that a transaction has read.
  *
- * @param document the row's new content, encoded; empty deletes the row
+ * @param document the row's new content, encoded; empty deletes the row, unless the mutation is a
+ * check
  * @param condition checked when the entry is applied, not when it is proposed
  * @param routedBy the rule and home epoch that routed the write; apply refuses outdated ones
- * @param context the causal context that the client had read; empty for a blind write
+ * @param writtenBy the versions of the table's schema and conflict policy under which the row is
+ * written; zeros for a check
+ * @param context the causal context that the client had read, which names the versions of a
+ * multi-master row that the write replaces; empty for a blind write
  */
 public record Mutation(
     StoredKey key,
@@ -66,7 +70,11 @@ public record Mutation(
         key, Optional.empty(), condition, routedBy, NOT_WRITTEN, Optional.empty(), Effect.CHECK);
   }
 
-  /** A check that the row exists, in any version. */
+  /**
+   * A check that the row exists, in any version.
+   *
+   * @param check {@code PRESENCE_CHECK} or {@code KEY_CHECK}
+   */
   public static Mutation presenceCheck(StoredKey key, RoutedBy routedBy, Effect check) {
     return new Mutation(
         key, Optional.empty(), Condition.None.NONE, routedBy, NOT_WRITTEN, Optional.empty(), check);

@@ -15,9 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the body of the command SPLIT.
+ * Encodes the body of the log command SPLIT, which is one {@link SplitStep} of a split or a merge
+ * of partitions. The first byte is the kind of the step.
  *
- * <p>Positions and tokens are opaque here. Their layout is:
+ * <p>The partition that takes over slots copies their data in many steps. Each step names where the
+ * previous one ended ({@code after}) and where it ends itself ({@code upTo}), so that steps apply
+ * only in their order. These bounds are <b>positions</b> in the giving partition's store, or
+ * <b>tokens</b> that identify steps of the kind SYNC. Both are opaque here. Their layout is:
  *
  * <pre>
  * position  empty, or u8 part and the next key. Parts: 0 rows, 1 conflicts, 2 outbox,

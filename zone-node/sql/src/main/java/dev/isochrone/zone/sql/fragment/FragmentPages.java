@@ -10,15 +10,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outputs of a fragment, for the thread of a connection. It stops the fragment at their end,
- * and after an error.
+ * Iterates over the outputs of a fragment, which is a part of a query's plan that runs at the
+ * partitions. A {@link Gather} collects the outputs asynchronously, and this class lets the thread
+ * of a SQL connection wait for them. It stops the fragment after the last output, and after an
+ * error.
  */
 public final class FragmentPages extends AbstractIterator<Bytes> implements Computation.Pages {
   private final Gather gather;
   private final Supplier<List<Bytes>> awaitNext;
   private final Deque<Bytes> ready = new ArrayDeque<>();
 
-  /** The supplier blocks until {@link Gather#next} has ended. */
+  /**
+   * Creates the iterator.
+   *
+   * @param awaitNext blocks until {@link Gather#next} has ended, and returns its outputs. An empty
+   * list means that there are no more
+   */
   public FragmentPages(Gather gather, Supplier<List<Bytes>> awaitNext) {
     this.gather = gather;
     this.awaitNext = awaitNext;

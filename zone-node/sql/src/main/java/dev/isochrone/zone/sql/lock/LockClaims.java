@@ -16,13 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The claims on one lock at one keeper, a node that votes on requests for the lock. This class
- * decides what is in a request's way.
+ * The claims on one table lock or advisory lock at one keeper, a node that votes on requests for
+ * the lock. This class decides what is in a request's way.
  *
- * <p>A request is either a <b>bid</b>, which its owner takes if no keeper objects, or waits in the
- * queue. Its <b>obstacles</b> are the claims of other owners that hold a conflicting mode, bid for
- * one, or wait for one further ahead in the queue. The keeper delays its vote until the request is
- * <b>decided</b>: it has no obstacle, or it is a bid that has certainly failed. Not thread-safe.
+ * <p>A request is either a <b>bid</b>, which gets the lock at once if no keeper objects, or waits
+ * in the queue. Its <b>obstacles</b> are the claims of other owners that hold a conflicting mode,
+ * bid for one, or wait for one further ahead in the queue. The keeper delays its vote until the
+ * request is <b>decided</b>: it has no obstacle, or it is a bid that has certainly failed.
+ *
+ * <p>The <b>weak</b> modes are those of ordinary reads and writes, up to {@code ROW EXCLUSIVE}. All
+ * others are <b>strong</b>. Not thread-safe.
  */
 final class LockClaims {
   private static final Comparator<Claim> QUEUE_ORDER =
@@ -111,6 +114,13 @@ final class LockClaims {
             && obstacles(claim).anyMatch(other -> holds(other, claim) || isAhead(other, claim)));
   }
 
+  /**
+   * Returns the keeper's vote on a request. It names all owners that hold a conflicting mode, or
+   * else the first request that is in the way.
+   *
+   * @param isValid false if the keeper may lack claims, as after a restart; passed on in the vote
+   * @param guests the nodes outside the table's homes that may hold weak locks on it; passed on too
+   */
   Vote vote(Claim claim, boolean isValid, Set<NodeId> guests) {
     List<TransactionId> holders =
         obstacles(claim).filter(other -> holds(other, claim)).map(Claim::owner).toList();

@@ -31,12 +31,19 @@ import java.util.function.Supplier;
  * wants of one lock. It answers a request with a {@link Vote} that names the owners in its way. The
  * gateway that asks counts the votes ({@link Claims}).
  *
+ * <p><b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other,
+ * so only their owner's node knows them, usually without a claim. All other modes are
+ * <b>strong</b>, and their claims go to other keepers too.
+ *
  * <p>The claims of other nodes expire unless their gateways renew them. A keeper that starts has
  * lost all claims, so it <b>collects</b> them from the other nodes before its votes are valid.
  *
- * <p>A keeper also knows the {@link Guests} of tables, which use them from outside their homes, and
- * the {@link Fences}: the claims that have skipped a silent node, whose writes this node's leaders
- * then refuse. Thread-safe; never blocks.
+ * <p>A keeper also knows the {@link Guests} of tables: the nodes that use a table from outside its
+ * homes, and announce that by a <b>visit</b>. A request for a strong lock must ask them too.
+ *
+ * <p>A strong lock does not wait for a silent node for good, but <b>skips</b> it. That node may go
+ * on writing, unaware of the lock. So the keeper remembers such claims as {@link Fences}, and this
+ * node's leaders refuse the skipped node's writes. Thread-safe; never blocks.
  */
 public final class LockKeeper implements LockPeer {
   /** How long the claim of another node lasts without a renewal. */
@@ -82,6 +89,10 @@ public final class LockKeeper implements LockPeer {
   private volatile TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
+  /**
+   * The regions that grant advisory locks, and which of them must agree, as {@code followHome} last
+   * saw them.
+   */
   @GuardedBy("this") private AdvisoryHomes homes;
 
   /**
@@ -358,6 +369,10 @@ public final class LockKeeper implements LockPeer {
    * Notices a change of the regions that grant advisory locks. If a new quorum could miss a lock
    * that an old quorum has granted, votes are not valid until such locks have expired or been
    * collected.
+   *
+   * <p>Without automatic failover, one <i>required</i> region grants the locks; with it, any
+   * majority of the regions does. While that setting changes, a lock needs both, which is a
+   * <i>joint quorum</i>.
    */
   private synchronized void followHome() {
     AdvisoryHomes present = cluster.advisoryHomes();

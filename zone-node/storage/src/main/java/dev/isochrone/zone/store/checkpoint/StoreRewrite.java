@@ -21,8 +21,10 @@ import java.util.function.BiFunction;
  * Replaces all files of a closed replica by new ones with the same content, so that no byte stays
  * of what the engine wrote before. It needs room for a second copy of the store.
  *
- * <p>The content is copied into a new checkpoint, from which the store is then restored. A crash at
- * any point leaves a state from which {@link StoreRecovery} recovers.
+ * <p>The content is copied into a new checkpoint, from which the store is then restored. The
+ * rewrite also deletes the files that an earlier recovery has <b>set aside</b>: an untrusted store,
+ * and a damaged checkpoint. A crash at any point leaves a state from which {@link StoreRecovery}
+ * recovers.
  */
 public final class StoreRewrite {
   /** The size of one transaction. */
@@ -62,6 +64,8 @@ public final class StoreRewrite {
                   + " replica recover, and stop the node cleanly");
         }
       }
+      // Delete the marker of a clean shutdown first: without it, a start after a crash does not
+      // trust the store's files.
       disk.delete(replica.shutdownMarker());
       disk.sync(replica.root());
       disk.delete(replica.liveStore());

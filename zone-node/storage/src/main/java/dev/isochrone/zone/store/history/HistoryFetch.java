@@ -63,6 +63,10 @@ public final class HistoryFetch {
     }
   }
 
+  /**
+   * The work on one gap: since when it has waited for a source, how many copies have begun, and the
+   * running copy.
+   */
   private static final class Attempt {
     final Gap gap;
     long waitingSinceNanos;
@@ -143,6 +147,10 @@ public final class HistoryFetch {
     return hasMore;
   }
 
+  /**
+   * Copies one page of a partition's history, and begins a copy first if none is running. Returns
+   * whether the copy has more pages.
+   */
   private boolean step(int partition, SortedMap<Integer, HistoryLog> logs) {
     HistoryLog log = Objects.requireNonNull(logs.get(partition));
     Optional<Gap> gap = log.gap();

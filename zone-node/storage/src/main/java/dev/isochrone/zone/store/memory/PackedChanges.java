@@ -13,8 +13,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The outbox records of a large log entry in one array, which the collector copies as one object.
- * Each read decodes its record. Immutable.
+ * The outbox records of a large log entry in one array, so that the garbage collector copies one
+ * object instead of many. Each read decodes its record. Immutable.
  */
 final class PackedChanges extends AbstractList<OutboxRecord> {
   /** The last record. The others have its times, and the sequences before its own. */
@@ -25,6 +25,7 @@ final class PackedChanges extends AbstractList<OutboxRecord> {
   /** Where each change begins, and where the last one ends. */
   private final int[] bounds;
 
+  /** The records that are no new writes, but repeat a row for peers that get a copy of all rows. */
   private final BitSet copies = new BitSet();
 
   PackedChanges(List<OutboxRecord> ofEntry) {

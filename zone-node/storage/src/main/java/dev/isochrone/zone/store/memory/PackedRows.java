@@ -13,16 +13,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of a memtable's rows in an {@link Arena}. A row has a fixed address, and a chain of
- * versions, newest first: the current one and those that open snapshots may still read. Not
- * thread-safe.
+ * The layout of a memtable's rows in an {@link Arena}. A memtable holds a store's recent writes in
+ * memory until a flush. A row has a fixed address, and a chain of versions, newest first: the
+ * current one and those that open snapshots may still read. Not thread-safe.
  *
  * <pre>
  * row:     newest version's address | version before the memtable | key length | key
  * version: previous version's address | log entry | capacity | record length | version | record
  * </pre>
  *
- * <p>Versions are encoded as in a {@link RowKey}, so a flush copies version and record as they are.
+ * <p>The fields "version" and "version before the memtable" hold a home epoch, a time and an
+ * origin. They are encoded as in a {@link RowKey}, with all bits inverted so that newer versions
+ * sort first. So a flush copies version and record as they are. The version before the memtable
+ * tells the flush what it replaces, and is all zeros if there is none. An empty record removes the
+ * row.
  */
 final class PackedRows {
   /** The address of no row and of no version. */

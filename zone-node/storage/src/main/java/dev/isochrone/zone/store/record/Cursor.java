@@ -45,7 +45,12 @@ public record Cursor(
         sequence, frontier, frontier, layoutVersion, partitions, settled, freezes, unverifiedAfter);
   }
 
-  /** The cursor once its partition has merged into another one, and sends nothing more. */
+  /**
+   * The cursor once the origin has merged into another partition of its region, and sends nothing
+   * more. Its times are MAX, so that it holds no frontier back.
+   *
+   * @param namedBy the source of the batch that has reported the merge
+   */
   public Cursor merged(ChangeBatch.Source namedBy) {
     return new Cursor(
         0,
@@ -122,7 +127,7 @@ public record Cursor(
         unverifiedAfter.min(other.unverifiedAfter));
   }
 
-  /** The greatest home version that the partition is known to have frozen. */
+  /** The greatest home version that the origin is known to have frozen. */
   public int heardFreeze() {
     return freezes.heard();
   }

@@ -35,14 +35,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The engine of a replica on disk. It keeps rows and conflict records in runs, which are immutable
- * sorted files. All other records, and the {@link RunList} that names the runs, are in a second
- * engine, {@code records}, which is Xodus.
+ * The storage engine of a replica on disk. It keeps rows and conflict records in runs, which are
+ * immutable sorted files. All other records, and the {@link RunList} that names the runs, are in a
+ * second engine, {@code records}, which is Xodus.
  *
  * <p>A write first puts its rows into new runs ({@link ListEditor}). One transaction of Xodus then
  * commits the new list with the other records ({@link Commits}), which makes the write atomic.
- * Between writes, {@link Maintenance} merges and checks runs. A store of an earlier release has its
- * rows in Xodus until its {@link Conversion} is complete.
+ * Between writes, {@link Maintenance} merges and checks runs.
+ *
+ * <p>A store of an earlier release has its rows in Xodus, and the list {@code RunList.NONE}. Its
+ * {@link Conversion} copies the rows into runs. Until then the list is not <b>complete</b>, and
+ * reads of rows go to Xodus.
  *
  * <p>A row has one version: a batch that puts another one must delete the former.
  */
@@ -59,6 +62,7 @@ final class RunEngine implements FileEngine {
   /** Whether the engine is closed, or a write is running or has failed. */
   @GuardedBy("this") private boolean refusesWrites;
 
+  /** Whether maintenance has found nothing left to do, and nothing was written since. */
   private volatile boolean isSettled;
 
   /**
@@ -155,7 +159,9 @@ final class RunEngine implements FileEngine {
   }
 
   /**
-   * Links the parent's runs. The child continues its schedule of scrubs, which erasures rely on.
+   * Fills the engine of a split's child with links to the parent's runs, and hides the rows outside
+   * the child's slots. The child continues the parent's schedule of scrubs, the daily passes that
+   * merge and check all runs, because erasures rely on that schedule.
    */
   @Override
   public synchronized void inherit(KvEngine parent, SlotSet slots, KvBatch batch) {
