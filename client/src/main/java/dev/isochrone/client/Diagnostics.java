@@ -47,6 +47,9 @@ public final class Diagnostics {
   public LogOrder.Done setLogLevel(LogOrder order) throws RefusedException {
     Optional<NodeEntry> node =
         client.nodes().stream().filter(each -> each.id().name().equals(order.server())).findFirst();
+    // Each candidate is a list of nodes, any of which can take the order. A name that is no node's
+    // may be a controller's, so each region is asked in turn. INVALID_REQUEST from a region then
+    // only means that the controller is not there.
     List<List<NodeEntry>> candidates = new ArrayList<>();
     if (node.isPresent()) {
       candidates.add(List.of(node.get()));

@@ -23,21 +23,28 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Lists and settles the lost writes of a table. */
+/**
+ * The console's calls that list and settle the conflict records of a table. To settle a record is
+ * to drop the lost write or to replay it.
+ */
 final class ConflictCalls {
   private static final int PAGE_MAX = 20;
 
   /**
    * A page of conflicts.
    *
-   * @param domain with residency by home, the only one whose conflicts are listed
-   * @param next empty on the last page
+   * @param domain if the table's residency depends on each row's home: the residency domain of this
+   * node's region, the only one whose conflicts are listed. Otherwise empty
+   * @param next the argument {@code from} of the next page; empty on the last page
    */
   record Page(List<Pair> conflicts, Optional<DomainName> domain, Bytes next) {}
 
   /**
    * A conflict record together with the row as it is now. The record has only the winner's version,
    * not its content, so the page shows the present row beside the lost one.
+   *
+   * @param isLate whether the loser is a late write of a failed region
+   * @param lost what the loser had written; empty for a deletion
    */
   record Pair(
       Bytes id,
@@ -50,6 +57,7 @@ final class ConflictCalls {
       Writing winner,
       Outcome<Present> present) {}
 
+  /** Where and when the loser or the winner was written. */
   record Writing(Optional<Region> region, HlcTimestamp at) {
     static Writing of(Conflict.Writing writing) {
       return new Writing(writing.region(), writing.version().stamp().at());

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Regions, the links between them, and what a failover would lose. */
+/**
+ * The console's calls that show the regions, the links between them, and what a failover would
+ * lose.
+ */
 final class WorldCalls {
   /** The lag of an idle link is about half a second. */
   private static final Duration LAG_USUAL_MAX = Duration.ofSeconds(2);
@@ -43,7 +46,11 @@ final class WorldCalls {
       boolean isFailedOver,
       boolean isLeaving) {}
 
-  /** From the best to the worst. */
+  /**
+   * The state of a link, from the best to the worst. A {@code WAITING} link has no stream, and
+   * retries by itself. An operator has stopped a {@code PAUSED} link. A {@code PARKED} link can't
+   * continue until an operator fixes the cause.
+   */
   enum State {
     STREAMING,
     LAGGING,

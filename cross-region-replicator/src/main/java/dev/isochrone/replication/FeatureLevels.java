@@ -2,7 +2,11 @@ package dev.isochrone.replication;
 
 import java.util.OptionalInt;
 
-/** The range of protocol feature levels that a server supports. */
+/**
+ * The range of versions of the link protocol (<b>feature levels</b>) that a server supports, with
+ * both ends included. When a link connects, the receiver chooses the highest level that both sides
+ * support.
+ */
 public record FeatureLevels(int min, int max) {
   /** The feature levels of this release. */
   public static final FeatureLevels SUPPORTED = new FeatureLevels(1, 1);

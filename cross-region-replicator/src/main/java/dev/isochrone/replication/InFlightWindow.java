@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The batches of a stream that were sent and are not acknowledged yet. The peer allows a certain
- * number of such batches, its <i>credits</i>, and there are never more. Each batch begins where the
- * previous one ended.
+ * The batches of a link's stream that were sent and are not acknowledged yet. The peer allows a
+ * certain number of such batches, its <i>credits</i>, and there are never more. A <i>sequence</i>
+ * is the position of a change in the outbox. Each batch begins at the sequence where the previous
+ * one ended, and also carries the sender's closed timestamp.
  */
 final class InFlightWindow {
   /** A sent batch. It is full if the outbox had further changes when it was sent. */
@@ -29,6 +30,7 @@ final class InFlightWindow {
   /** 16 batches of 1 MiB fill a link with a round trip of 200 ms at 80 MiB/s, and fit in memory. */
   static final int FULL_BATCHES_MAX = 16;
 
+  /** So many batches may be in flight before the sender pauses between batches. */
   private static final int UNPACED_BATCHES = 4;
   private static final long PAUSE_STEP_NANOS = 2_000_000;
 
@@ -50,6 +52,10 @@ final class InFlightWindow {
     closedSent = HlcTimestamp.MIN;
   }
 
+  /**
+   * Whether no further batch may be sent: all credits are taken, or too many full batches are in
+   * flight.
+   */
   boolean isFull() {
     return unacknowledged.size() >= credits
         || (unacknowledged.size() >= FULL_BATCHES_MAX
@@ -84,6 +90,7 @@ final class InFlightWindow {
         && 4 * unacknowledged.stream().filter(Batch::carriesOnlyTime).count() < credits;
   }
 
+  /** Records that a batch was sent, with the changes after {@code sent()} up to {@code to}. */
   void sent(long to, HlcTimestamp closed, boolean isFull) {
     unacknowledged.addLast(new Batch(sent, to, closed, isFull));
     sent = to;

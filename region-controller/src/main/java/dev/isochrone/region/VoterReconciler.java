@@ -148,6 +148,8 @@ final class VoterReconciler {
   }
 
   /** This controller's answer to a survey. */
+  // The global directory has "reverted" if the controllers have an older one than some other
+  // server, for example after a start from an older disk.
   ControllerReport report() {
     return roster
         .report(
@@ -227,6 +229,7 @@ final class VoterReconciler {
   private void onSurvey(Survey survey) throws IOException {
     last = survey;
     roster.learn(survey.global());
+    // A seat follows the survey by moving to a newer generation of its group, if there is one.
     boolean hasLeft = globalSeat.follow(survey.global().generation());
     if (regionSeat.follow(survey.of(region).generation()) || hasLeft) {
       return; // The survey has this controller's former seats.

@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the answers of {@code isochrone.internal.v1.Load} to and from protobuf. */
+/**
+ * Converts the answers of {@code isochrone.internal.v1.Load} to and from protobuf. They tell the
+ * controllers how busy a node is, and have nothing to do with the load that replaces a table's
+ * rows.
+ */
 public final class LoadWire {
   private LoadWire() {}
 

@@ -6,11 +6,11 @@ import java.util.Map;
  * How much of its machine a node uses.
  *
  * @param processor the fraction of its processors, from 0 to 1
- * @param queued the commands that wait for log entries
- * @param roomBytes what its disk takes until it counts as full
+ * @param queued the number of commands that wait to be put into log entries
+ * @param roomBytes how much more its disk can take until it counts as full
  * @param storedBytes by partition
  * @param awaitsPeers whether a split or merge would have to wait for a replica or another region,
- *     or copy many changes that they lack
+ * or copy many changes that they lack
  */
 public record NodeUsage(
     double processor,
@@ -23,8 +23,9 @@ public record NodeUsage(
   }
 
   /**
-   * The fraction that the partitions take of the space that they can have. Other files on the disk
-   * reduce that space, because no further node would take them over.
+   * The fraction that the partitions take of the space that they can have, which is what they store
+   * plus {@code roomBytes}. Other files on the disk count as less space rather than as usage,
+   * because adding a node would not take these files off the disk.
    *
    * @param bytesMax what the node should store at most, however large its disk is
    */

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 /**
  * The repeated runs of one workload at one concurrency level.
  *
+ * @param outstanding the concurrency level: how many requests are under way at once
  * @param runs at least one run, in the order of time
  */
 record WorkloadResult(Workload workload, int outstanding, List<RunResult> runs) {

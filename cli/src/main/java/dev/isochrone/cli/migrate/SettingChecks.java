@@ -38,6 +38,7 @@ final class SettingChecks {
 
   /** Rolls the target's transaction back. */
   static List<Finding> run(Connection source, Connection target) throws SQLException {
+    // The settings that the target already has, by name and role. They need no warning.
     List<List<String>> repeated =
         Lists.transform(Catalog.rows(target, STORED), row -> row.subList(0, 2));
     List<Finding> findings = new ArrayList<>();

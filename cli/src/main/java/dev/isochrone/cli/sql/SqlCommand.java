@@ -38,6 +38,10 @@ import picocli.CommandLine.Parameters;
       "  isochrone sql --file schema.sql -o json"
     })
 public final class SqlCommand extends SqlPortCommand {
+  /**
+   * Matches a {@code COPY} whose data passes through this client. Group 1 is set for {@code FROM
+   * STDIN}.
+   */
   private static final Pattern COPY =
       Pattern.compile("(?is)copy\\b.*\\b(?:(from)\\s+stdin|to\\s+stdout)\\b.*");
 
@@ -74,6 +78,10 @@ public final class SqlCommand extends SqlPortCommand {
     }
   }
 
+  /**
+   * Runs the statements of {@code script}. A {@code COPY FROM STDIN} takes its lines from {@code
+   * data}.
+   */
   private void runAll(Connection connection, Script script, Script data)
       throws IOException, SQLException {
     CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();

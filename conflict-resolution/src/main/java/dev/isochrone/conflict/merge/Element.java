@@ -21,6 +21,11 @@ record Element(Field field, Stamp stamp, Value value) implements Comparable<Elem
     return ORDER.compare(this, other);
   }
 
+  /**
+   * Whether this element is a <b>fallback</b> of the other's plain field: a copy of that field's
+   * value, which counts only while the field has no element. A plain field is one whose last write
+   * wins.
+   */
   boolean isFallbackOf(Element other) {
     return field.isFallback() && other.field.isPlain() && field.name().equals(other.field.name());
   }

@@ -30,7 +30,10 @@ public final class AccessCodec {
   private static final int REMOVE_GRANT = 7;
   private static final int SET_ENABLED = 8;
 
-  /** Set in the byte with a key's number of passes if a SCRAM verifier follows. */
+  /**
+   * A password's stored key has the number of Argon2id passes in one byte. This bit is set in that
+   * byte if a SCRAM verifier, for the logins of PostgreSQL's clients, follows the key.
+   */
   private static final int WITH_SCRAM = 0x80;
 
   private AccessCodec() {}

@@ -10,11 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The users, roles and grants of a cluster. Users and roles share one set of names. Roles of the
- * cluster hold only built-in roles, so there are no chains or cycles.
+ * The users, roles and grants of a cluster. Users and roles share one set of names. A <b>role of
+ * the cluster</b> is one that an operator has created, as opposed to a built-in role such as {@code
+ * reader}. Roles of the cluster hold only built-in roles, so there are no chains or cycles.
  *
  * @param version grows with every change; 0 before the first
  * @param isEnabled whether nodes refuse what the grants don't permit
+ * @param roles the names of the roles of the cluster
  */
 public record AccessPolicy(
     long version,
@@ -44,7 +46,10 @@ public record AccessPolicy(
     return grants.stream().filter(grant -> caller.is(grant.holder())).toList();
   }
 
-  /** A copy with further grants, which only a node knows. */
+  /**
+   * A copy with further grants that the cluster does not store, such as those that a node derives
+   * from SQL's roles.
+   */
   public AccessPolicy plus(List<Grant> others) {
     if (others.isEmpty()) {
       return this;
@@ -59,7 +64,7 @@ public record AccessPolicy(
     return new Rights(grantsOf(caller).stream().flatMap(this::expand).toList(), caller.region());
   }
 
-  /** Whether any caller may change this policy. */
+  /** Whether at least one user, group or other caller has the right to change this policy. */
   boolean hasAdministrator() {
     return grants.stream()
         .filter(grant -> !isRole(grant.holder()))

@@ -36,7 +36,10 @@ public final class RecordCodec {
   /** Maximum size of a record: the longest document and its header. */
   public static final int BYTES_MAX = (1 << 20) + (1 << 16);
 
-  /** The length of a re-home's cause id if it ends with the {@link #patchedAt} of its source. */
+  /**
+   * The length of a re-home's cause id if that id ends with the {@link #patchedAt} time of the
+   * version that the re-home repeats.
+   */
   private static final int PATCH_SOURCE_BYTES = 24;
 
   private static final int FORMAT = 1;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A row's document, encrypted with its subject's key. Its first byte is not that of a document, so
- * no client can write one, and no code can mistake it for one.
+ * A row's document, encrypted (<b>sealed</b>) with its subject's key. Its first byte is not that of
+ * a document, so no client can write a sealed payload, and no code can mistake it for a document.
  */
 public record SealedPayload(long subject, Bytes ciphertext) {
   /** The bytes that sealing adds: format, subject and the cipher's tag. */

@@ -35,6 +35,8 @@ public final class DeclaredColumns {
       Value value = fields.get(column.name());
       if (value != null) {
         declared++;
+        // A value with REFERENCE_TAG stands for a large value that is stored in chunks, so its tag
+        // says nothing about its type.
         if (value != Value.Null.NULL
             && value.tag() != column.type().tag()
             && !(value instanceof Value.Unknown other

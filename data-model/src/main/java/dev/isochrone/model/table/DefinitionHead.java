@@ -12,12 +12,14 @@ import java.util.regex.Pattern;
  * The beginning of every stored definition of an SQL object, which clients and servers read without
  * the SQL engine. Later formats must keep it.
  *
+ * @param kind the number of the object's kind, such as {@code TABLE}
  * @param storedName the table for which the definition was written. If a table is restored under
  * another name, this is still the original name
  * @param name the name in SQL, without its schema
  */
 record DefinitionHead(int kind, String storedName, String name) {
   static final int TABLE = 1;
+  /** The kind of the table in which a materialized view keeps its state. */
   private static final int STATE_OF_VIEW = 7;
 
   /** The part of the first byte that holds the format. The other bits are flags. */
@@ -49,7 +51,10 @@ record DefinitionHead(int kind, String storedName, String name) {
         && definition.at(1) == TABLE;
   }
 
-  /** Whether two definitions have the same bytes before and after their comments. */
+  /**
+   * Whether two definitions are equal apart from their comments: the texts of {@code COMMENT ON},
+   * and other remarks that are stored in the same way.
+   */
   static boolean differOnlyInComments(Bytes one, Bytes other) {
     try {
       return aroundComments(one).equals(aroundComments(other));
@@ -95,6 +100,10 @@ record DefinitionHead(int kind, String storedName, String name) {
     return qualify(visible, isCopy ? table.name().table() : name);
   }
 
+  /**
+   * Quotes a name if needed, and adds its schema outside the default namespace. The namespace
+   * {@code shop__sales} stands for the schema {@code sales} of the database {@code shop}.
+   */
   private static String qualify(TableName stored, String name) {
     String quoted =
         UNQUOTED.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';

@@ -31,13 +31,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the present home of rows in a global directory that has a cluster. Pure functions.
+ * Finds the present home of rows in a global directory whose cluster has been created. Pure
+ * functions.
  *
  * <p>A table's <b>home rule</b> gives each row a home, for example NL and DE to eu-west. Moves
  * override the rule for a <b>scope</b>, which is one partition key, one value of the home column
  * (NL), or all rows that the rule gives to one region (eu-west). The narrowest moved scope that
  * contains a row decides its home. A {@link MovedScope} describes the home of a scope, here also of
- * one that has never moved.
+ * one that has never moved. A {@code ScopePath} is a scope together with the wider scopes that
+ * contain it.
  *
  * <p>The directory names a scope by its <b>token</b>, a keyed hash that depends on the table's id.
  * Regions, and the values of a rule by value or by region column, also have a name. Keys have none,
@@ -53,7 +55,10 @@ public record HomeScopes(GlobalDirectoryState state) {
   private static final Function<HomeScopes, HomeOverrides> OVERRIDES =
       LastResult.dependingOn(HomeScopes::inputsOfOverrides, HomeScopes::listOverrides);
 
-  /** The table's moved scopes by their tokens, with those that removed regions left to heirs. */
+  /**
+   * The table's moved scopes by their tokens. If the table's region column can name a region that
+   * was removed, that value counts as moved to the region's heir.
+   */
   public SortedMap<Bytes, MovedScope> moved(TableSpec table) {
     SortedMap<Bytes, MovedScope> moved = new TreeMap<>(state.homes().of(table.name()));
     state
@@ -290,6 +295,7 @@ public record HomeScopes(GlobalDirectoryState state) {
     return rule instanceof HomeRule.ByRegionColumn ? List.of(region) : List.of();
   }
 
+  /** Overrides without any moves, which serve only to compute this cluster's tokens. */
   private HomeOverrides tokens() {
     return HomeOverrides.of(state.cluster().orElseThrow().id());
   }

@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * What a controller asks nodes about their load. Calls never block, and always complete. Results
- * lack the nodes that did not answer.
+ * What a controller asks nodes about their load, meaning how busy they are, and the orders that it
+ * gives them as a result. Calls never block, and always complete. Results lack the nodes that did
+ * not answer.
  */
 public interface LoadCalls {
   CompletableFuture<Map<NodeId, NodeLoad>> partitions(
@@ -37,7 +38,7 @@ public interface LoadCalls {
   /** Asks the nodes in turn to begin the move of a tenant, and returns whether one did. */
   CompletableFuture<Boolean> moveTenant(Collection<NodeEntry> nodes, FollowPolicy.Move move);
 
-  /** Asks a leader to hand over, and returns whether it did. */
+  /** Asks a leader to pass its leadership to another replica, and returns whether it did. */
   CompletableFuture<Boolean> transfer(NodeEntry leader, LeaderOrder order);
 
   /** The nodes that store a partition, or are about to. */

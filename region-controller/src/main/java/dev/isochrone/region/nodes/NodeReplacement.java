@@ -21,7 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Chooses the nodes that take over the logs of another node. Pure. */
+/**
+ * Chooses the nodes that take over the Raft logs of another node. Several partitions can share a
+ * log, and then move together. A log has the id of its first partition, so {@code partition.log()
+ * == partition.id()} visits each log once. Pure.
+ */
 public final class NodeReplacement {
   private final RegionEntry region;
   private final NodeId leaving;
@@ -43,8 +47,8 @@ public final class NodeReplacement {
    * The moves after which a node stores nothing. None if it stores nothing already.
    *
    * @param by the node that takes over; if empty, each log gets the node with the least partitions
-   *     for its weight, of the same zone if possible
-   * @param unavailable nodes that take over nothing, unless chosen
+   * for its weight, of the same zone if possible
+   * @param unavailable nodes that take over nothing, unless {@code by} names them
    */
   public static Outcome<List<StartMove>> plan(
       RegionDirectoryState state, NodeId leaving, Optional<NodeId> by, Set<NodeId> unavailable) {

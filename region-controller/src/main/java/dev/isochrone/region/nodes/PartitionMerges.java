@@ -32,7 +32,13 @@ import java.util.stream.Stream;
 public final class PartitionMerges {
   private PartitionMerges() {}
 
-  /** Begins the merge, or the move of the child's log that it needs first. */
+  /**
+   * Begins the merge, or the move of the child's log that it needs first. Does nothing if the merge
+   * has already begun.
+   *
+   * @param isCopiedFirst whether the target copies the rows while the child still serves them.
+   * Otherwise it copies them during the hand-over, while the rows pause
+   */
   static CommandResult<RegionDirectoryState> merge(
       RegionDirectoryState state, MergePartition command, boolean isCopiedFirst) {
     if (find(state, command).isPresent()) {

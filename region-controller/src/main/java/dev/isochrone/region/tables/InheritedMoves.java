@@ -109,9 +109,9 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
 
   private MovedScope inherit(MovedScope moved, ScopeId scope) {
     // No former home has rows of the hidden table, so the former homes are dropped. The exception
-    // is a region whose failover took the rows and has ended. Without it, the rows would count as
-    // having begun at an heir, which keeps the old table until the failback. That is wanted only
-    // during a failover.
+    // is a region that lost the rows in a failover that has since ended. A scope without former
+    // homes would count as having begun at an heir, and that heir then keeps the old table until
+    // the failback. That is wanted only during a failover.
     SortedMap<Region, Integer> former = new TreeMap<>(moved.former());
     former
         .keySet()

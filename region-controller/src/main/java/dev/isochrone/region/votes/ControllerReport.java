@@ -13,6 +13,7 @@ import java.util.Optional;
  * What a controller tells the others about itself.
  *
  * @param cluster empty if its disk belongs to no cluster yet
+ * @param instance the random id of its data directory, which changes if it loses its disk
  * @param raft its name and Raft address
  * @param global its place in the Raft group of the global directory
  * @param region its place in the Raft group of its region's directory
@@ -34,7 +35,8 @@ public record ControllerReport(
 
   /**
    * Whether the controller could vote in the global directory: it has opened this generation's
-   * group, and the directory knows its disk.
+   * group, and the directory knows its disk. Each restore of the directory after a lost majority
+   * founds a new Raft group, the next <b>generation</b>.
    */
   public boolean isReadyToVote(GlobalDirectoryState directory, Generation generation) {
     return global.role() != Seat.Role.WAITING

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caller of one call or stream, and the checks of its requests. The caller is identified by its
  * token if it has one, else by the password of a login, else by its certificate. {@code admit}
- * checks a request's {@link Demand} against the caller's rights.
+ * checks a request's {@link Demand}, the rights that the request needs, against the caller's
+ * rights.
  *
  * <p>Each check uses the node's current policy and time, so a revoked grant or an expired token
  * also stops a stream that is open. Used by one thread at a time; never blocks.
@@ -74,8 +75,8 @@ public final class Caller {
   private volatile @Nullable Standing standing;
 
   /**
-   * The last write session that proved to be this caller's. It spares each further write of a
-   * stream the hash.
+   * The last write session that proved to be this caller's. Further writes of a stream with this
+   * session need not compute the hash again.
    */
   private long ownSession;
 
@@ -248,7 +249,8 @@ public final class Caller {
 
   /**
    * Whether this caller must not use the write session, because {@code bindSession} has not made
-   * its id for this caller.
+   * its id for this caller. 0 means that the request has no session. Until an upgrade is finalized
+   * any id is accepted, because earlier releases open sessions that belong to no caller.
    */
   private boolean isForeign(long session) {
     if (session == 0 || session == ownSession) {
@@ -269,6 +271,7 @@ public final class Caller {
             && border.check(demand).isEmpty());
   }
 
+  /** Whether this caller stands for work that the node does by itself, with all rights. */
   @SuppressWarnings("ReferenceEquality") // An equal connection may come from another node.
   public boolean isNode() {
     return connection == Connection.OF_NODE;

@@ -24,6 +24,10 @@ import java.util.Optional;
  * such record, followed by its length. With that length, a reader can find the last change from the
  * end of the file, and so tell a torn end from damage: it refuses a file in which an intact change
  * follows a damaged one.
+ *
+ * <p>A change has the directory's small parts in full, and a delta of its tables. It has the
+ * <b>annex</b> only if that has changed. The annex is the large part that seldom changes: moved
+ * homes, the access policy and subjects.
  */
 final class FetchedDirectoryFile {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("cluster directory", 1);
@@ -38,6 +42,7 @@ final class FetchedDirectoryFile {
   /** What the file has. Empty after a start or a failure, when it may end in a torn change. */
   private Optional<FetchedDirectory> saved = Optional.empty();
 
+  /** How many more bytes of changes may be appended before the file is written anew. */
   private long roomBytes;
 
   FetchedDirectoryFile(Path file) {
@@ -59,6 +64,7 @@ final class FetchedDirectoryFile {
       TableSet tables = TableSet.NONE;
       for (Bytes message : split(Bytes.wrap(Files.readAllBytes(file)))) {
         last = FetchAnswer.parseFrom(message.shared());
+        // Only a change has a delta of tables. The other branch reads a whole directory.
         if (last.hasTables()) {
           tables = TableSetWire.apply(tables, last.getTables());
           annex = last.hasAnnex() ? last.getAnnex() : annex;
@@ -100,6 +106,7 @@ final class FetchedDirectoryFile {
     return messages;
   }
 
+  /** Reads the message of the next record: format byte, length, message, checksum. */
   private static Bytes readRecord(Bytes content, ByteReader in) throws FormatException {
     int from = content.length() - in.remaining();
     in.skip(1);

@@ -10,8 +10,10 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.util.Optional;
 
 /**
- * The bytes of an answer with a directory, or with a part of one, and their digest. A node keeps
- * them to apply the next difference to them, and a controller to compute that difference.
+ * The bytes of a controller's answer with a directory, or with a part of one, and their digest. To
+ * keep its answers small, a controller can send only the <b>difference</b> from the bytes that a
+ * node already has. A node keeps these bytes to apply the next difference to them, and a controller
+ * to compute that difference.
  */
 record ReceivedDirectory(ByteString bytes, ByteString digest) {
   static final ReceivedDirectory NONE = new ReceivedDirectory(ByteString.EMPTY, ByteString.EMPTY);

@@ -4,9 +4,10 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Names a key outside the cluster. The text has no secret, and no address to which a server would
- * send its credentials: those are in each server's {@link KeyServiceConfig}. {@code toString} gives
- * the text that {@link #parse} accepts.
+ * Names a <b>wrapping key</b>: a key outside the cluster that encrypts the cluster's own encryption
+ * keys. The text has no secret, and no address to which a server would send its credentials: those
+ * are in each server's {@link KeyServiceConfig}. {@code toString} gives the text that {@link
+ * #parse} accepts.
  */
 public sealed interface WrappingKeyUri {
 

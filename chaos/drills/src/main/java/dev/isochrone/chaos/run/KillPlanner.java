@@ -54,7 +54,7 @@ final class KillPlanner {
   /**
    * Creates a planner for which no step has a kill yet.
    *
-   * @param regions in the order of their letters
+   * @param regions the regions that the protocol calls A, B and so on, in this order
    */
   KillPlanner(
       Protocol protocol,
@@ -96,6 +96,7 @@ final class KillPlanner {
     return Optional.empty();
   }
 
+  /** The region that a log line names, which is the first group of its step's pattern. */
   private static Optional<Region> named(Matcher line) {
     return line.groupCount() == 0 ? Optional.empty() : Optional.of(new Region(line.group(1)));
   }

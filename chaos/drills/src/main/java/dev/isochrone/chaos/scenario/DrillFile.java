@@ -11,8 +11,15 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The YAML form of a drill. Optional keys have the defaults of {@link Drill}.
+ * The YAML form of a drill: a test that runs workloads on a cluster while it injects faults.
+ * Optional keys have the defaults of {@link Drill}.
  *
+ * @param drill the name
+ * @param loads the names of the workloads
+ * @param cluster the size of a cluster for this drill alone; absent: the shared cluster
+ * @param calibrate the time without faults at the beginning
+ * @param rounds how often the sequence of faults is played
+ * @param commits a run with fewer commits adds rounds, and is inconclusive in the end
  * @param faults in the syntax of {@link TimedFault}
  */
 public record DrillFile(
@@ -39,7 +46,10 @@ public record DrillFile(
   /**
    * Maximum recovery times.
    *
-   * @param answered by workload
+   * @param answered by workload, how long the clients of a region may get no answer, beyond the
+   * longest wait without faults
+   * @param healed from the end of the last fault until every server serves again
+   * @param settled from the end of the workloads until every region has every change
    */
   public record Within(
       @Nullable SortedMap<String, Duration> answered,

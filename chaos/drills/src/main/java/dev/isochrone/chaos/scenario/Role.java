@@ -1,6 +1,10 @@
 package dev.isochrone.chaos.scenario;
 
-/** A role that selects servers of a region. The parser tries the roles in this order. */
+/**
+ * A role that selects servers of a region in a drill's scenario, where text such as {@code leader
+ * of A} names the target of a fault. The parser tries the roles in this order, so {@code ALL},
+ * whose empty prefix matches any text, must stay last.
+ */
 public enum Role {
   /** The leader of the region's first partition when the fault begins. */
   LEADER("leader of "),

@@ -112,6 +112,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
             accounts.get((first + 1 + worker.pick(accounts.size() - 1)) % accounts.size()),
             1 + worker.pick(FIRST_BALANCE),
             worker.region() + "/" + worker.newValue());
+    // The history records the transfer as the addition of its receipt to one set.
     worker.commit(RECEIPTS, new Action.Add(transfer.receiptKey()), () -> teller.transfer(transfer));
   }
 
@@ -137,6 +138,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
       balances.put(
           account, balance(Optional.ofNullable(rows.remove(account)).map(BankWorkload::document)));
     }
+    // A receipt counts as recorded if it is a row, or a late write in the conflict log.
     Set<String> recorded = new TreeSet<>(rows.keySet());
     FinalState.in(context.remainingRegions().get(0), context).lateWrites(context::tableKey).stream()
         .map(FailoverChecker.LateWrite::key)
@@ -154,6 +156,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
         LeftTransactions.check(context));
   }
 
+  /** Checks that the first balances, changed by all receipts, give the final balances. */
   private Verdict explain(SortedMap<String, Long> balances, Map<String, String> receipts) {
     SortedMap<String, Long> expected = new TreeMap<>();
     accounts.forEach(account -> expected.put(account, (long) FIRST_BALANCE));

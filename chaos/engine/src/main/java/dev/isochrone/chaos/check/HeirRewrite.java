@@ -92,6 +92,7 @@ record HeirRewrite(ObservedVersion version, Optional<VersionedValue> source) {
     return value.version().orElseThrow();
   }
 
+  /** The version that a failed conditional write has found; empty for any other answer. */
   private static Optional<ObservedVersion> found(Operation operation) {
     return operation.answer().orElse(null) instanceof Answer.ConditionFailed failed
         ? failed.foundVersion()

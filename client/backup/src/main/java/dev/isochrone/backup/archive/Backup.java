@@ -22,14 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A backup as it was at one reading of its manifest. It tells the <b>moments</b>, the points in
- * time, to which tables can be restored.
+ * A backup as it was at one reading of its manifest, the file that lists what the backup has. It
+ * tells the <b>moments</b>, the points in time, to which tables can be restored.
  *
  * <p>Normally a moment counts only if the backup has the rows of all homes up to it. If eu-west is
- * away from 10:00 on, the moments end at 10:00. The view {@link #without} eu-west also has later
- * moments, at which the rows of eu-west are still those of 10:00.
+ * away from 10:00 on, the moments end at 10:00. The backup saves the later changes of the other
+ * homes apart, in a <b>branch</b>. So the view {@link #without} eu-west also has later moments, at
+ * which the rows of eu-west are still those of 10:00.
  *
- * @param newest its last catalog
+ * @param newest its last catalog: the saved copy of the cluster's directory, users and subjects
+ * @param timeline the names and definitions of the tables at each moment
  * @param away the regions whose latest rows its moments may lack; see {@link #without}
  */
 public record Backup(
@@ -101,8 +103,9 @@ public record Backup(
   /**
    * The moments at which each of these tables is restorable or does not exist.
    *
-   * <p>The time between a failover's cut and the end of that cut is left out, because the heirs may
-   * have only parts of transactions in it. That does not apply to a region in {@code away}.
+   * <p>The time between a failover's cut and the end of that cut, when the heirs have undone the
+   * later writes, is left out, because the heirs may have only parts of transactions in it. That
+   * does not apply to a region in {@code away}.
    */
   public RangeSet<HlcTimestamp> moments(List<SavedTable> tables) {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create();

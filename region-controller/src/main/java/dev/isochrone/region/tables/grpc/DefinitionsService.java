@@ -24,7 +24,14 @@ import dev.isochrone.wire.cluster.TableWire;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The controllers' end of {@code isochrone.internal.v1.Definitions}. */
+/**
+ * The controllers' end of {@code isochrone.internal.v1.Definitions}, through which the nodes carry
+ * out DDL. It changes several tables at once, begins a load whose tables get new definitions (their
+ * <b>successors</b>), and says whether a fence is complete.
+ *
+ * <p>A request's <b>basis</b> is a digest of the tables that the caller knew. A change is refused
+ * if its basis is outdated.
+ */
 public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, PhysicalClock clock) {
   public void serve(Services services) {
     services.add(DefinitionsGrpc.getChangeMethod(), this::change, DefinitionsService::versions);
@@ -41,6 +48,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> change(ChangeTablesRequest request)
       throws RefusedException {
+    // Nodes of release 0.3.0 send no time, so this controller's clock dates their changes.
     long now =
         request.getHlc() == 0 ? HlcTimestamp.of(clock.millis(), 0).packed() : request.getHlc();
     return controlPlane.change(
@@ -79,6 +87,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
         FieldPath.of("load").construct(() -> new LoadCommand(request.getLoad(), successors)));
   }
 
+  /** Parses table definitions, without the attributes that the format level can't store. */
   private List<TableSpec> tables(String field, List<Table> tables) throws RefusedException {
     int level = controlPlane.global().formatLevel();
     return FieldPath.of(field)

@@ -46,7 +46,13 @@ public record ControllerPeerClient(ControllerClient controllers) {
         .thenApply(outcome -> outcome.map(ChangeAnswer::getGlobalVersion));
   }
 
-  /** Fetches the global directory from one controller; empty if its version is the known one. */
+  /**
+   * Fetches the global directory from one controller; empty if its version is the known one.
+   *
+   * <p>The request has checksums of the known tables and of the known <b>annex</b>: the moved
+   * homes, the access policy and the subjects, which are large and seldom change. So the answer may
+   * have only a delta of the tables, and no annex. The rest is then taken from {@code known}.
+   */
   public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(
       GlobalDirectoryState known) {
     return mirror(known, Duration.ZERO);
@@ -87,8 +93,8 @@ public record ControllerPeerClient(ControllerClient controllers) {
   }
 
   /**
-   * Asks a controller to note this controller's disk. Returns whether that controller belongs to a
-   * cluster.
+   * Asks a controller to bind this controller's id to its data directory, so that a later loss of
+   * that disk is noticed. Returns whether the asked controller belongs to a cluster.
    */
   public CompletableFuture<Outcome<Boolean>> register(
       String clusterName, GlobalDirectoryCommand.BindController self) {
@@ -103,7 +109,10 @@ public record ControllerPeerClient(ControllerClient controllers) {
         .thenApply(outcome -> outcome.map(answer -> !answer.getClusterId().isEmpty()));
   }
 
-  /** Asks a controller for its seats in both directories. */
+  /**
+   * Asks a controller for its <b>seats</b>: its places in the Raft groups of the global directory
+   * and of its region's directory.
+   */
   public CompletableFuture<Outcome<ControllerReport>> describeSeats() {
     return controllers
         .callAny(VotersGrpc.getDescribeSeatsMethod(), DescribeSeatsRequest.getDefaultInstance())

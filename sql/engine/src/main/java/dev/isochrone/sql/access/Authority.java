@@ -56,6 +56,7 @@ public final class Authority {
    *
    * @param grants the version of the cluster's access policy
    * @param filtersRows the setting {@code row_security}
+   * @param readsPast whether the transaction reads as of an earlier time
    */
   public record State(
       long grants,
@@ -66,8 +67,9 @@ public final class Authority {
       boolean readsPast) {}
 
   /**
-   * A change of a user. It takes place if the committed schema shows that its statement was not
-   * undone.
+   * A change of one of the cluster's users, such as a new password, that waits for the commit. It
+   * takes place if the committed schema shows that its statement was not undone, for example by a
+   * rollback to a savepoint.
    */
   private record UserChange(Predicate<Schema> isWanted, Runnable apply) {}
 
@@ -88,11 +90,15 @@ public final class Authority {
   private final String claimed;
   private final UnaryOperator<String> settings;
   private final List<UserChange> userChanges = new ArrayList<>();
+  /** The OIDs of the tables whose row security policies the session's plans have applied. */
   private final Set<Integer> restrictedTables = new HashSet<>();
+  /** Collects the checks while {@code record} runs; empty otherwise. */
   private Optional<Checks> recording = Optional.empty();
   private Optional<String> definer = Optional.empty();
   private boolean readsPast;
+  /** Whether {@code runConfined} forbids functions to write at present. */
   private boolean isConfined;
+  /** False inside {@code unchecked}. */
   private boolean isChecking = true;
 
   // These are kept while the schema and the grants stay the same.
@@ -436,6 +442,7 @@ public final class Authority {
     readsPast = true;
   }
 
+  /** Postpones a change of a user until the commit; see {@code UserChange}. */
   public void afterCommit(Predicate<Schema> isWanted, Runnable change) {
     userChanges.add(new UserChange(isWanted, change));
   }

@@ -66,7 +66,7 @@ public final class NodeActivity {
 
   volatile Work.Registry work = (what, pid) -> Work.UNLISTED;
 
-  /** Sets where statements list their long work. */
+  /** Sets where statements register their long passes over rows, which operators can then see. */
   public void listWorkIn(Work.Registry registry) {
     work = registry;
   }
@@ -80,8 +80,8 @@ public final class NodeActivity {
   }
 
   /**
-   * Forgets the twentieth of the statements that has not run for the longest time. Freeing many at
-   * once makes the sort rare.
+   * Forgets the statements that have not run for the longest time, until 95% of the limit remain.
+   * Freeing many at once makes the sort rare.
    */
   private synchronized void forgetOldest() {
     // The negated key sorts the most recent statements first.
@@ -96,7 +96,7 @@ public final class NodeActivity {
     return calls.get();
   }
 
-  /** The time that they have taken. */
+  /** The total time that all statements have taken since the node's start. */
   public long nanos() {
     return nanos.sum();
   }
@@ -119,7 +119,8 @@ public final class NodeActivity {
   }
 
   /**
-   * The queries and writes of tables that have needed no other region; see {@link LocalStatements}.
+   * The number of queries and writes of tables that have needed no other region; see {@link
+   * LocalStatements}.
    */
   public long localStatements() {
     return local.sum();
@@ -153,6 +154,9 @@ public final class NodeActivity {
     return Maps.transformValues(new HashMap<>(statements), Counted::totals);
   }
 
+  /**
+   * The recent queries and writes, from which the advice on the localities of tables is computed.
+   */
   public ObservedStatements observed() {
     return observed;
   }

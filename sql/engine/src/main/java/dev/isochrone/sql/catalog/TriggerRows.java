@@ -104,6 +104,7 @@ final class TriggerRows {
   private static @Nullable String definition(Library library, FunctionCall call, boolean isPretty) {
     Visible visible = Visible.of(call);
     Table table = visible.tableOfPart(call.integer(0)).orElse(null);
+    // The OID of a trigger is that of its table plus the trigger's number among the table's parts.
     if (table == null
         || !(table.definition().part((int) call.integer(0) - table.oid()).orElse(null)
             instanceof Part.Trigger trigger)) {
@@ -153,6 +154,7 @@ final class TriggerRows {
   }
 
   private static String action(Visible visible, Part.Trigger trigger) {
+    // The function's name stands without its schema if the search path finds that schema first.
     String function =
         visible
             .schema()

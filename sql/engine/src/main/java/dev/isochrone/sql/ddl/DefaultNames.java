@@ -7,7 +7,11 @@ import dev.isochrone.sql.syntax.Names;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The names that PostgreSQL gives to indexes, constraints and sequences. */
+/**
+ * The names that PostgreSQL gives to indexes, constraints and sequences: the table, the columns and
+ * a <b>label</b>, such as {@code key} in {@code orders_code_key}. If that name is taken, the label
+ * gets a number: {@code orders_code_key1}.
+ */
 final class DefaultNames {
   private DefaultNames() {}
 

@@ -55,6 +55,8 @@ record HomeNames(List<String> homes, Map<String, Region> mapped) {
    * @param placement the table's next placement, whose rule must be by region column
    */
   static HomeNames byRow(Store store, Table table, Placement placement, List<HomeNames> parents) {
+    // The models are the existing homes that the new ones must include: those of the parent tables,
+    // and the table's own.
     List<HomeNames> models = new ArrayList<>(parents);
     if (table.isByRow()) {
       models.add(of(table));

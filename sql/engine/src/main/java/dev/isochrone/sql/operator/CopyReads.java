@@ -19,13 +19,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Announces the tables, indexes and homes that a weak read may need. A weak read uses the region's
- * local copies. Index entries and rows replicate separately, so the store must choose one moment
- * for all of them before the first read.
+ * Tells the transaction in advance (<b>announces</b>) which tables, indexes and homes a weak read
+ * may need. A weak read is any read that is not strong, and uses the region's local copies. Index
+ * entries and rows replicate separately, so the store must choose one moment that all these copies
+ * have reached, before the first read.
  *
  * <p>A home whose copy lags makes that moment old. So a query of one tenant, such as {@code WHERE
  * tenant_id = 7}, first tries a moment of only the <b>recent</b> homes: those that don't lag.
  *
+ * @param scans the table scans of the statement
  * @param ordered the paths by which some of the scans may read in the order of an index
  */
 record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) {

@@ -21,16 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a table in the order of an index, for a {@link Shortcut}. Each value of an {@code IN} list
- * has a range of its own, and this node merges the ranges.
+ * A plan node that reads a table in the order of an index, for a query that needs only its first
+ * rows, such as {@code ORDER BY id LIMIT 10}. Each value of an {@code IN} list has a range of its
+ * own, and this node merges the ranges.
  *
- * <p>Its cursor ends early when the {@link ReadBudget} is spent. So the caller must ask the budget
- * whether it has seen all rows.
+ * <p>The read is an attempt by a {@link Shortcut}, which also has an ordinary plan that needs no
+ * order. The {@link ReadBudget} is <b>spent</b> when that plan has become cheaper, and this node's
+ * cursor then ends early. So the caller must ask the budget whether the cursor has returned all
+ * rows.
  *
  * @param scan its path need not have the partition key
  * @param order over the slots of the scan
  * @param movesNulls whether the query wants the nulls of the first key without an equality at the
- * other end than the index has them, so that they need a range of their own
+ * other end than the index has them, so that they need a range of their own. An example is {@code
+ * ORDER BY b NULLS FIRST} if the index has the nulls of {@code b} last
  */
 public record OrderedRead(
     TableScan scan, ScanDirection direction, List<SortKey> order, boolean movesNulls)
@@ -62,6 +66,7 @@ public record OrderedRead(
         : Integer.MAX_VALUE;
   }
 
+  /** Holds the budget that {@code openWithin} has given to this node in this run. */
   private AtomicReference<ReadBudget> current(Execution run) {
     return run.once(this, AtomicReference<ReadBudget>::new);
   }

@@ -18,17 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outer rows of a hash join. They pass through unchanged, unless the join's hash table has
- * spilled to a file, and is searched often. Single searches in that file are slow. So the remaining
- * outer rows are then spooled in <b>rounds</b>, and each round passes over the hash table once.
+ * The outer rows of a hash join: the rows that each search the join's hash table for partners. They
+ * pass through unchanged, unless the hash table has spilled to a file, and is searched often.
+ * Single searches in that file are slow. So the remaining outer rows are then spooled (queued in
+ * files) in <b>rounds</b>, and each round passes over the hash table once.
  *
  * <p>The spilled table is divided into parts by hash. If the outer rows come from plain table
  * scans, they have no order to keep. A round then divides them by the same parts, and returns one
  * part after another: a grace hash join. Other rows keep their order, and the round computes the
  * answers to their searches ahead ({@link PartitionedSearches}).
  *
- * <p>A round collects the next, larger round while it returns its own rows. So a limit wastes
- * little, and the partitions scan while the gateway joins.
+ * <p>A round collects the next, larger round while it returns its own rows. So a {@code LIMIT} that
+ * ends the query early wastes little, and the partitions scan while the gateway joins.
  */
 final class OuterRows implements Node.Cursor {
   private static final int ROWS_PER_CHECK = 16;
@@ -50,7 +51,7 @@ final class OuterRows implements Node.Cursor {
   private @Nullable Rounds rounds;
   private long count;
 
-  /** True until it has decided whether to spill the outer rows. */
+  /** True until this cursor has decided whether to spool the outer rows. */
   private boolean maySpool = true;
 
   /**
@@ -127,7 +128,11 @@ final class OuterRows implements Node.Cursor {
     private Round following;
     private long returned;
 
-    /** The row that the input gave last, from which it continues; null at its end. */
+    /**
+     * The row that the input gave last; null at the input's end. Cursors keep their current row in
+     * the slots of the {@code Execution}, which a returned spooled row overwrites. So {@code
+     * collect} puts this row back before the input continues.
+     */
     private @Nullable Object @Nullable [] last = run.evaluate(outputs);
 
     Rounds(HashTable table, SpilledIndex spilled) {
@@ -197,6 +202,7 @@ final class OuterRows implements Node.Cursor {
               .limit(keepsOrder ? 1 : spilled.partCount())
               .toList();
       private FileQueue.Reader reader = new FileQueue(memory).read();
+      /** The index of the next queue to read. Unless the order is kept, it is also its part. */
       private int next;
 
       /** Adds the input's current row. */

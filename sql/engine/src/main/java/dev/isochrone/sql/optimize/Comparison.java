@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * A condition in the form that an index needs: a value of the scanned table, an operator, and a
  * value that does not depend on that table. For a scan of {@code t}, {@code 5 < t.x} becomes {@code
- * t.x > 5}.
+ * t.x > 5}. A <b>slot</b> here is the place of a column's value during a query, and the parameter
+ * {@code slots} has those of the scanned table.
  *
  * @param own the side that reads the table's slots
  * @param symbol the operator, with the own value on its left
@@ -86,6 +87,8 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
       equal.forEach(
           (own, other) -> values.computeIfAbsent(own, any -> new ArrayList<>()).add(other));
     }
+    // An own value gets a list only if every branch has an equality for it, and if its type has an
+    // array type.
     return values.entrySet().stream()
         .filter(each ->
             each.getValue().size() == or.operands().size() && each.getKey().type().arrayOid() != 0)

@@ -28,12 +28,14 @@ final class JoinGraph {
   private static final double SHARE_MAX = 0.5;
 
   /**
-   * What one step joins: an input, or a <b>branch</b>. A branch is a table, joined along unique
-   * keys to the tables that filter it, such as the suppliers of one country. It is hashed as a
-   * whole.
+   * What one step of the search joins: an input, or a <b>branch</b>. A branch is a table, joined
+   * along unique keys to the tables that filter it, such as the suppliers of one country. It is
+   * hashed as a whole.
    *
    * @param root the bit of its first input
+   * @param inputs the bits of all its inputs
    * @param met the positions of the conditions that it has tested, or made redundant
+   * @param rows how many rows it returns
    * @param share the part of its first input's rows that remains
    * @param read how many rows it reads
    * @param cost of reading it once
@@ -55,6 +57,7 @@ final class JoinGraph {
   private final IndexChoice indexes;
   private final Estimates estimates;
   private final List<Scalar> conditions;
+  /** For each output of an input, the bit of that input. */
   private final Map<ValueSlot, Integer> bits = new HashMap<>();
   private final List<Part> inputs = new ArrayList<>();
 
@@ -101,6 +104,7 @@ final class JoinGraph {
     return positions.stream().mapToObj(conditions::get).toList();
   }
 
+  /** Estimates one input, filtered by the conditions that read only this input. */
   private Part single(Node node, int bit) {
     List<Scalar> local = conditions(within(bit));
     double all = estimates.rows(node);
@@ -149,6 +153,10 @@ final class JoinGraph {
     return branch;
   }
 
+  /**
+   * Adds a <b>twig</b> to a branch: a table that filters the root, with that table's own branch.
+   * The {@code implied} equalities stand in for the conditions at their positions.
+   */
   private Part join(Part branch, Part twig, Map<Integer, Scalar> implied) {
     int both = branch.inputs() | twig.inputs();
     BitSet met = within(both);

@@ -12,9 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query as a value. It runs once, unless it reads slots of the query around it.
+ * A query as a value. It runs once, unless it is correlated: it reads columns of the query around
+ * it, and so runs for each of that query's rows.
  *
- * @param value the only column of the plan
+ * @param value the only column of the plan. Its slot is unique in the statement, so it also
+ * identifies the subquery
+ * @param outerSlots the columns of the surrounding queries that the plan reads
  */
 public record Subquery(
     Kind kind, Node plan, ValueSlot value, Set<ValueSlot> outerSlots, boolean isVolatile)

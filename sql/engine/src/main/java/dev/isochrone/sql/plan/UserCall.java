@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
  * A call of a user's function. Unlike a {@link Scalar.Call}, it is never recognized by its name,
  * and never runs at a partition.
  *
- * @param parameterTypes those of all parameters, without polymorphic ones
+ * @param parameterTypes the types of all parameters, output parameters included. A polymorphic type
+ * such as {@code anyelement} is replaced by the type that it has in this call
+ * @param type the type of the result
  * @param operands one for each parameter that takes an argument
  * @param defaulted the positions of the operands that the call has omitted
+ * @param site the tables that the calling statement reads and writes
  */
 public record UserCall(
     UserFunction function,

@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Pairs the indexes, constraints and row triggers of a partitioned table with those of a partition.
- * No link is stored: two parts belong together if they say the same.
+ * Pairs the indexes, constraints and row triggers of a table with {@code PARTITION BY} with those
+ * of one of its partitions (in SQL's sense, not a shard). All three are called <b>parts</b> of
+ * their table, and each has a number within that table. No link is stored: two parts belong
+ * together if they define the same thing.
  */
 public final class Counterparts {
   private Counterparts() {}

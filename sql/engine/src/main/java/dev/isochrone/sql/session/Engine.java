@@ -43,7 +43,11 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What the sessions of a node share. Thread-safe. */
+/**
+ * What the SQL sessions of a node share: the library of functions, the current schema, caches of
+ * plans and of row samples, and the budget of memory. Work that has no session, such as a write
+ * over gRPC or a background task, gets its {@link Context} here. Thread-safe.
+ */
 public final class Engine {
   private final PhysicalClock clock;
   private final Ticker ticker;
@@ -141,7 +145,11 @@ public final class Engine {
     return context;
   }
 
-  /** A context in the database of a table, for long work that begins its own transactions. */
+  /**
+   * A context in the database of a table, for long work that begins its own transactions.
+   *
+   * @param check throws if the work is cancelled
+   */
   public Context context(Store store, TableName table, Runnable check) {
     // The context gets a transaction that has ended, because the work begins its own ones.
     SqlTransaction ended = SqlTransaction.beginBounded(store, WriteConcern.HOME, check);
@@ -165,6 +173,7 @@ public final class Engine {
 
   private SessionContext context(
       Store store, SqlTransaction transaction, StoreLocks locks, UnaryOperator<Schema> scope) {
+    // With the setting LOCAL, the work sees only the rows in this node's residency domain.
     return new SessionContext(
         store,
         locks,
@@ -268,7 +277,10 @@ public final class Engine {
     return plans;
   }
 
-  /** A time in 4,096ths of a millisecond, which is greater at each call on this node. */
+  /**
+   * A time in 4,096ths of a millisecond, which is greater at each call on this node. It makes
+   * time-based UUIDs ascend.
+   */
   long nextTimeStep() {
     return timeStep.accumulateAndGet(clock.millis() << 12, (last, now) -> Math.max(last + 1, now));
   }
@@ -277,6 +289,9 @@ public final class Engine {
     return Instant.ofEpochMilli(clock.millis());
   }
 
+  /**
+   * The schema for these stored tables. The last one is cached, and the next is derived from it.
+   */
   @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
   public Schema schemaOf(StoredTables tables) {
     Schema known = schema;

@@ -167,6 +167,8 @@ public final class ForwardedRun {
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);
     SqlTransaction transaction = transactions.store();
     transaction.runDeferredChecks(); // A trigger may need the session.
+    // Hand the statement back if the gateway has given up or changed, if a table with `survive =
+    // 'region'` was written, or if the result has other types than the gateway expects.
     if (!isCurrent.getAsBoolean()
         || transaction.mustSurvive() // Its commit can wait for longer than the gateway does.
         || !ForwardedStatement.resultOids(prepared).equals(statement.resultOids())) {
@@ -209,7 +211,11 @@ public final class ForwardedRun {
     }
   }
 
-  /** Refuses advisory locks, and the closing of tables by a large write. */
+  /**
+   * Passes on the requests for <b>weak</b> table locks, those of ordinary reads and writes. Any
+   * other lock hands the statement back: advisory locks, and the closing of tables by a large
+   * write.
+   */
   private static StoreLocks weakLocks(StoreLocks all) {
     return (lock, patience, checkCancelled) -> {
       if (lock.mode().isStrong()) {

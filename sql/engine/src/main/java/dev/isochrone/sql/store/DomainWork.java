@@ -23,10 +23,14 @@ public record DomainWork(Set<DomainName> domains, String database, List<Step> st
   public enum Kind {
     /** Gives the next task the user, times and settings of the session. */
     SESSION,
+    /** Checks the rows against a new index or constraint. */
     VALIDATE,
+    /** Copies the rows into the new table of a rewrite. */
     REWRITE,
     TRUNCATE,
+    /** Fails if the table has rows. */
     REQUIRE_EMPTY,
+    /** Fails if a row refers, by a foreign key, to any of the given keys of its parent table. */
     REQUIRE_UNREFERENCED
   }
 

@@ -45,12 +45,13 @@ public final class SessionChannels {
    */
   private static final Duration ECHO_WAIT_MAX = Duration.ofSeconds(2);
 
-  /** What a rollback restores. */
+  /** The state at a savepoint, which a rollback to that savepoint restores. */
   public record Mark(ImmutableSet<String> wanted, int unsentCount) {}
 
   private final Store store;
   private final Budget budget;
   private final Deque<Notification> unsent = new ArrayDeque<>();
+  /** The same notifications as {@code unsent}, to detect duplicates. */
   private final Set<Notification> distinct = new HashSet<>();
 
   /**
@@ -65,6 +66,7 @@ public final class SessionChannels {
   /** The channels on which the session listens if the open transaction commits. */
   private ImmutableSet<String> wanted = committed.keySet();
   private Runnable onArrival = () -> {};
+  /** Receives the session's notifications; null until its first {@code LISTEN}. */
   private volatile Listeners.@Nullable Inbox inbox;
 
   SessionChannels(Store store, Budget budget) {
@@ -110,6 +112,7 @@ public final class SessionChannels {
     wanted = Sets.difference(wanted, channel.map(Set::of).orElse(wanted)).immutableCopy();
   }
 
+  /** Notes that the transaction reads or writes a table, and so may know values of its domain. */
   public void onUse(Table table) {
     if (!table.spec().placement().domains().isEmpty()) {
       table.border().domainOf(table.spec()).ifPresent(domains::add);

@@ -54,6 +54,8 @@ final class Regression implements Accumulator.Mergeable {
     count++;
     sumX = FloatFunctions.calculate(sumX, '+', x);
     sumY = FloatFunctions.calculate(sumY, '+', y);
+    // The update of Youngs and Cramer: dx and dy are `count` times the distances from the new
+    // means.
     double dx = x * count - sumX;
     double dy = y * count - sumY;
     double scale = count == 1 ? 0 : 1 / (count * (count - 1));
@@ -66,6 +68,10 @@ final class Regression implements Accumulator.Mergeable {
     xy = checked(ofBoth, Double.isFinite(sumX) && Double.isFinite(sumY));
   }
 
+  /**
+   * Returns a sum of products, and reports its overflow. The sum is NaN if an argument was infinite
+   * or NaN.
+   */
   private static double checked(double product, boolean areValuesFinite) {
     return areValuesFinite
         ? Numerics.checkFloat(product, /* mayBeInfinite= */ false, /* mayBeZero= */ true)
@@ -84,6 +90,7 @@ final class Regression implements Accumulator.Mergeable {
 
   @Override
   public void merge(Object state) {
+    // As `state()` lists them: count, sumX, sumY, xx, yy, xy.
     double[] other = ((List<?>) state).stream().mapToDouble(Double.class::cast).toArray();
     double dx = count == 0 ? 0 : sumX / count - other[1] / other[0];
     double dy = count == 0 ? 0 : sumY / count - other[2] / other[0];

@@ -58,6 +58,12 @@ final class SequenceParser {
     return new Alteration.SetIdentity(column, generation, options);
   }
 
+  /**
+   * Reads the options of a sequence.
+   *
+   * @param allowsSet whether {@code SET} may precede each option, as in {@code ALTER COLUMN ... SET
+   * INCREMENT BY 2}
+   */
   private static Definition.SequenceOptions options(Tokens in, boolean allowsSet) {
     Optional<TypeName> type = Optional.empty();
     Optional<Long> increment = Optional.empty();

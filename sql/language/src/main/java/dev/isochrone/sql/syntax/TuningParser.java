@@ -16,6 +16,7 @@ import java.util.Set;
  */
 final class TuningParser {
   private static final Set<String> OF_COLUMN = Set.of("n_distinct", "n_distinct_inherited");
+  /** Maps each keyword to PostgreSQL's one-letter code. An empty value resets the option. */
   private static final Map<String, String> STORAGES =
       Map.of("plain", "p", "external", "e", "extended", "x", "main", "m", "default", "");
   private static final Map<String, String> COMPRESSIONS =
@@ -102,6 +103,10 @@ final class TuningParser {
             .toList());
   }
 
+  /**
+   * Reads the target of {@code SET STATISTICS}. {@code DEFAULT} and -1 reset it, and larger targets
+   * than 10,000 are lowered to that.
+   */
   private static Option target(Tokens in, String name) {
     int at = in.at();
     long target = in.accept("default") ? -1 : in.integer();

@@ -82,6 +82,7 @@ final class WriteParser {
     return new From.Alias(in.at(), in.name(), List.of());
   }
 
+  /** Reads a column in the list of an {@code INSERT}, where no subscript may follow. */
   static Write.Target target(Tokens in) {
     return whole(in, new Write.Target(in.at(), in.name(), List.of()));
   }
@@ -97,6 +98,7 @@ final class WriteParser {
     return whole(in, target);
   }
 
+  /** Returns the target, unless a subscript or a field name follows, which is not supported. */
   private static Write.Target whole(Tokens in, Write.Target target) {
     if (in.is("[") || in.is(".")) {
       throw in.notSupported("assignments to a part of a column")

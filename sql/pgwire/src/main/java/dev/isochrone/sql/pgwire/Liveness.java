@@ -15,8 +15,9 @@ final class Liveness {
   static final int SILENT_SECONDS_MAX = 20;
 
   /**
-   * The kernel's table is no snapshot, so one reading can miss an open connection. It counts as
-   * closed only after this many readings in a row.
+   * A sample comes from the kernel's table of TCP connections. That table is no snapshot, so one
+   * reading can miss an open connection. A connection counts as closed only after this many
+   * readings in a row.
    */
   static final int CLOSED_SECONDS_MAX = 3;
 

@@ -26,6 +26,9 @@ import java.util.function.Supplier;
 /**
  * What a node needs of SQL. The module {@code zone-node/sql} implements it, and the program that
  * starts the node passes it in.
+ *
+ * <p>The {@code Defined...} interfaces serve requests that arrive over gRPC for tables that SQL has
+ * defined. Only the SQL layer knows the constraints and indexes of such a table.
  */
 public interface SqlLayer {
   /** What SQL needs of its node. */
@@ -58,10 +61,13 @@ public interface SqlLayer {
   /** The connections of PostgreSQL's clients. They close before all other features. */
   NodeFeature connections();
 
+  /** Runs the writes that belong to no transaction. */
   DefinedWrites writes();
 
+  /** Runs the writes and index lookups within a client's transaction. */
   DefinedStatements statements();
 
+  /** Brings dropped objects of SQL back. */
   DefinedUndrops undrops();
 
   /** Refuses a table whose definition keeps its rows from moving to another domain. */
@@ -73,6 +79,7 @@ public interface SqlLayer {
    */
   boolean hasLegacy(String name);
 
+  /** Replays the lost writes of the conflict log. */
   DefinedReplays replays();
 
   /** The statements that the node has run since its start. */

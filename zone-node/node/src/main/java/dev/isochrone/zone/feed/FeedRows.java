@@ -35,8 +35,8 @@ import java.util.Set;
  * partitions. Pure.
  *
  * @param region the region whose replicas serve the feed
- * @param scope the consumer's choice of rows and order: a prefix, a domain, a shard, and homes to
- * leave out
+ * @param scope the consumer's choice of rows and order: a key prefix, a residency domain, a
+ * <b>shard</b> (one of several equal ranges of slots), and homes to leave out
  * @param place where the rows with the scope's prefix are stored
  * @param homes the homes of the rows; with residency by home, only those within the region's domain
  */
@@ -48,6 +48,10 @@ record FeedRows(
     RangeLocation place,
     List<Home> homes) {
 
+  /**
+   * The refusal while a staged commit has <b>sealed</b> the table: it has written all its rows, and
+   * readers must wait until they appear.
+   */
   static final Refusal SEALED =
       Refusal.later(
           RefusalCode.NOT_READY,

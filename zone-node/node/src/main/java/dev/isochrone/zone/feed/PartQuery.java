@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Asks a replica for its part of a feed's page.
+ * Asks a replica for its part of a feed's page: the next changes of its partition. The asking node
+ * combines the parts of all partitions into the page.
  *
  * @param layoutVersion the version of the region's layout at the asking node; a replica with
  * another version refuses
  * @param homeVersion the home version at the asking node; a replica with another version refuses
- * @param token has a position for each region
+ * @param scope which rows the feed has, and in which order
+ * @param token how far the consumer has read the changes of each region
  * @param limit applies to each region's changes separately
  * @param closeUpTo asks the partition to advance its closed timestamp if that is before this time,
  * because changes of other partitions wait for it

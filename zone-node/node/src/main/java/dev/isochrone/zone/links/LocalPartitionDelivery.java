@@ -70,8 +70,8 @@ public record LocalPartitionDelivery(
    * What a partition has applied of one origin. Most partitions of a log have equal progress.
    *
    * @param promise the time up to which no failover of the origin will revert its versions here
-   * @param hasRestarted whether the replica was opened after its frontier of the origin, so that
-   * its disk may be an older one
+   * @param hasRestarted whether the replica was opened at a later time than its frontier of the
+   * origin, so that its disk may be an older one
    */
   private record Progress(
       SortedMap<OriginPartition, Cursor> cursors, HlcTimestamp promise, boolean hasRestarted) {
@@ -101,9 +101,10 @@ public record LocalPartitionDelivery(
 
   /**
    * The delivery for calls from other nodes of the region. It refuses partitions that this node
-   * does not lead, with one exception. While a log divides, an advance may name partitions that
-   * already have different leaders. The leader of the first partition then passes the rest on
-   * through {@code remote}.
+   * does not lead, with one exception. Partitions can share a Raft log, and some of them can leave
+   * it for a log of their own. Meanwhile, an advance may name partitions that already have
+   * different leaders. The leader of the first partition then passes the rest on through {@code
+   * remote}.
    */
   public PartitionDelivery forCalls(PartitionDelivery remote) {
     return new Routed(this, remote, /* isForCalls= */ true);
@@ -182,6 +183,8 @@ public record LocalPartitionDelivery(
     AdvanceAnswers answers = new AdvanceAnswers(advances.size());
     Origin origin = command.origin();
     @Nullable Outcome<Progress> answered = null;
+    // `answered` is the last progress that was added for all advances. That holds for a "plain"
+    // partition: one without rows in any of the advances.
     for (Map.Entry<Integer, Outcome<PartitionReplica>> each : found.entrySet()) {
       int partition = each.getKey();
       Outcome<Progress> progress =
@@ -225,6 +228,11 @@ public record LocalPartitionDelivery(
             && replicas.findLeader(layout.partition(partition).log()).isPresent());
   }
 
+  /**
+   * The partition's leader on this node, if it can take changes from this origin now. It refuses an
+   * origin that is <b>sealed</b>: one that has left the cluster, and from which the partition takes
+   * nothing more.
+   */
   private Outcome<PartitionReplica> findReady(int partition, Origin sender) {
     Optional<PartitionReplica> replica = replicas.findLeader(partition);
     if (replica.isEmpty()) {

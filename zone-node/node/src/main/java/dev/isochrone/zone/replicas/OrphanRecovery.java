@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the state of an <b>orphan</b> from another replica. An orphan is the child of a split
- * that has no rows on this node, because the node has missed the fork or lost the child's files. A
- * replay can't help, because the child got its first rows from its parent's files, and no log has
- * them. Used by one thread; blocks.
+ * that has no rows on this node, because the node has missed the fork (the moment at which the
+ * child takes its first rows from its parent's files) or lost the child's files. A replay can't
+ * help, because no log has those first rows. Several partitions can share one Raft log, so a log
+ * can have several orphans. Used by one thread; blocks.
  */
 final class OrphanRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanRecovery.class);
@@ -37,7 +38,13 @@ final class OrphanRecovery {
     this.ticker = ticker;
   }
 
-  /** Returns whether a child's state is on the disk, so that opening the log again installs it. */
+  /**
+   * Fetches the states of a log's orphans from the log's leader. If this member leads, it resigns
+   * instead, so that a later attempt has a leader to ask.
+   *
+   * @return whether the state of at least one orphan is now on the disk. The caller then closes the
+   * log, and opening it again installs the state
+   */
   boolean tryFetch(int log, List<Integer> orphans, Group<?> group) throws IOException {
     if (group.isLeader() && group.members().size() == 1) {
       throw new IOException(

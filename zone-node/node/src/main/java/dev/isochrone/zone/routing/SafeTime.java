@@ -24,7 +24,8 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
   HlcTimestamp of(PartitionReplica replica, Moments.Rows rows) {
     PartitionMetadata metadata = replica.metadata();
     Ownership ownership = new Ownership(router.localRegion(), rows.directory(), metadata);
-    // The disks of a replica in doubt may be older ones, and lack writes of its own region.
+    // A replica is "in doubt" while its disks may be older ones, and so may lack writes of its own
+    // region. There is no safe time either if versions or loaded rows may be missing.
     if (replica.isInDoubt()
         || rows.homes().stream()
             .anyMatch(home ->

@@ -11,14 +11,22 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Applies the filters of scans, which only SQL understands. Thread-safe; blocks on the disk. */
+/**
+ * Applies the filter that a scan request can carry. The filter is opaque bytes here, because only
+ * the SQL layer understands it. Thread-safe; blocks on the disk.
+ */
 @FunctionalInterface
 public interface ScanFilters {
-  /** Selects all rows, which is correct for every filter. */
+  /**
+   * Selects all rows. That is correct for every filter, because a selection may have extra rows.
+   */
   ScanFilters NONE =
       (store, range, filter) -> new Selection(store.snapshot(), Optional.empty(), row -> true);
 
-  /** Takes a snapshot, and selects at least its rows in a range that pass a filter. */
+  /**
+   * Takes a snapshot of the store, and selects its rows in the range that pass the filter. The
+   * selection may also have rows that don't pass.
+   */
   Selection select(PartitionStore store, StoredKeyRange range, Bytes filter);
 
   /**

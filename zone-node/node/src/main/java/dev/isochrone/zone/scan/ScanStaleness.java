@@ -47,6 +47,7 @@ record ScanStaleness(ScanManager.Context context) {
    * @param confirmed a majority confirmed that the replica leads
    */
   Optional<Duration> staleness(LocatedScan scan, PartitionReplica replica, boolean confirmed) {
+    // A scan of the past is as stale as its moment is old.
     if (scan.moment().isPresent()) {
       return scan.moment().map(context.gateway().moments()::age);
     }
@@ -100,8 +101,8 @@ record ScanStaleness(ScanManager.Context context) {
 
   /**
    * A refusal that sends the client to another region with fresher rows; empty if there is none.
-   * That is the home, if all rows have the same one. Otherwise it is the heir of a failed region,
-   * because only the heir's copy does not wait for that region.
+   * That region is the home, if all rows have the same one. Otherwise it is the heir of a failed
+   * region, because only the heir's copy does not wait for that region.
    */
   Optional<Refusal> redirectHome(LocatedScan scan) {
     Directory directory = directoryOf(scan);
@@ -116,6 +117,10 @@ record ScanStaleness(ScanManager.Context context) {
             Refusal.notCaughtUp(localRegion(), region, scan.home().map(Home::epoch).orElse(0)));
   }
 
+  /**
+   * Whether this home has its rows from a failover that is still open, and its region holds all
+   * rows of the table in its domain.
+   */
   private static boolean isHeirWithAllRows(Home home, TableSpec table, Directory directory) {
     HomeVersions versions = directory.overrides().versions();
     return home.former().entrySet().stream()
@@ -188,6 +193,7 @@ record ScanStaleness(ScanManager.Context context) {
     if (!isHomed(scan)) {
       return replicaStaleness().writersOf(scan.table());
     }
+    // A confirmed leader in the rows' only home has all writes of former homes.
     if (confirmed
         && scan.home().map(Home::region).equals(Optional.of(localRegion()))
         && checkOwned(scan, metadata).isEmpty()) {

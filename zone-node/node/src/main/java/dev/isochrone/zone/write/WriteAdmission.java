@@ -38,13 +38,14 @@ import java.util.Set;
  * this order, and the first refusal counts:
  *
  * <ol>
- *   <li>{@link #checkRows}, for the rows of one command;
- *   <li>{@link #checkRouting}, on each node that the write passes;
- *   <li>{@link #checkAtHome} or {@link #checkAtFormerHome}, on the leader.
+ * <li>{@link #checkRows}, for the rows of one command;
+ * <li>{@link #checkRouting}, on each node that the write passes;
+ * <li>{@link #checkAtHome} or {@link #checkAtFormerHome}, on the leader.
  * </ol>
  *
  * <p>A refusal is certain, because nothing was proposed. Admission promises nothing: apply checks
- * the routing again, and {@link FencedAnswers} the fence. Thread-safe; never blocks.
+ * the routing again, and {@link FencedAnswers} checks after the write that the region lease still
+ * holds. Thread-safe; never blocks.
  */
 public final class WriteAdmission {
   private static final Refusal DEFINED =
@@ -74,7 +75,8 @@ public final class WriteAdmission {
 
   /**
    * Refuses a write of several rows unless they are distinct and share one partition key and one
-   * home. The rows of a block need only share their home and partition.
+   * home. If the request is marked as a <b>block</b>, its rows need only share their home and
+   * partition.
    *
    * @param places the places of the request's rows, in their order
    */
@@ -133,7 +135,10 @@ public final class WriteAdmission {
     return Optional.empty();
   }
 
-  /** Refuses a write whose home departs, or whose caller and this node disagree about its home. */
+  /**
+   * Refuses a write whose home is another region that is being removed or was declared lost, or
+   * whose caller and this node disagree about its home.
+   */
   public Optional<Refusal> checkRouting(LocatedRow row, RequestHeader header) {
     return router.isDepartingPeer(row.home().region(), row)
         ? Optional.of(DepartureRefusals.HOME_MOVING)
@@ -153,8 +158,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Refuses a plain write to a table with homes that SQL defines. A node that knew the definition
-   * would have turned the write into a transaction, so the caller's node is behind.
+   * Refuses a plain write, one outside a transaction, to a table with homes that SQL defines. A
+   * node that knew the definition would have turned the write into a transaction, so the caller's
+   * node is behind.
    */
   private static Optional<Refusal> checkPlain(TableSpec table) {
     return (table.attributes().hasDefinition() && !table.isMultiMaster())
@@ -187,8 +193,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Refuses a question about earlier attempts ({@link FormerHomeWrites}) that the leader can't
-   * answer yet.
+   * Refuses a question about earlier attempts that the leader can't answer yet. If rows move while
+   * the outcome of a write is unknown, the client repeats the write at the former home, only to
+   * learn whether an earlier attempt took effect there ({@link FormerHomeWrites}).
    *
    * @param current the row with its present home
    * @param asRouted the row with this region as its home

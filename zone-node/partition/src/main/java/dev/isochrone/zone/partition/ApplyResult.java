@@ -102,7 +102,10 @@ public sealed interface ApplyResult {
     return new Refused(Refusal.of(code, message));
   }
 
-  /** The refusal of a command that comes before the log's INIT. */
+  /**
+   * The refusal of a command that comes before the log's INIT command, which gives the partition
+   * its identity.
+   */
   static ApplyResult notInitialized() {
     return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
   }

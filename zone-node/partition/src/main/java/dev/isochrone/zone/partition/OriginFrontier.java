@@ -67,7 +67,10 @@ public final class OriginFrontier {
         .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
-  /** The greatest home version in the log, also from links. */
+  /**
+   * The greatest home version that the log knows of: from its own freeze, or from the batches of
+   * other regions.
+   */
   public static int heardVersion(PartitionMetadata metadata) {
     int heard = metadata.parts().freeze().homeVersion();
     for (Cursor cursor : metadata.parts().cursors().values()) {
@@ -86,6 +89,8 @@ public final class OriginFrontier {
    */
   public static HlcTimestamp ofRows(PartitionMetadata metadata, OriginPartition sender) {
     Cursor cursor = metadata.parts().cursors().getOrDefault(sender, Cursor.NONE);
+    // Layout version 1 is the region's first one, in which only the sender writes these rows. After
+    // that, the least frontier of the whole region counts.
     return (cursor.layoutVersion() > 1 ? of(metadata, sender.origin()) : cursor).frontier();
   }
 
@@ -120,7 +125,11 @@ public final class OriginFrontier {
     return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
   }
 
-  /** The least {@link Cursor#unverifiedAfter} of the origin's partitions. */
+  /**
+   * The earliest frontier at which a partition of the origin became <b>unverified</b>: it may have
+   * started from older disks, and has not been compared with its peers yet. MAX if none is
+   * unverified.
+   */
   public static HlcTimestamp unverifiedAfter(
       SortedMap<OriginPartition, Cursor> cursors, Origin origin) {
     return ofOrigin(cursors, origin).stream()

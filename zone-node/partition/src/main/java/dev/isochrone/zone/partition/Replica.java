@@ -20,15 +20,20 @@ public interface Replica {
 
   boolean isLeader();
 
-  /** Whether this node believes that it is the leader, and the log contains the whole preamble. */
+  /**
+   * Whether this node believes that it is the leader, and the log contains the whole
+   * <b>preamble</b>: the facts from the directory, such as the partition's identity and its tables,
+   * that a leader must log before any write.
+   */
   boolean isReadyForWrites();
 
-  /** Whether the partition is a child that has not copied all its rows yet. */
+  /** Whether the partition is the child of a split, and has not copied all its rows yet. */
   boolean isAdopting();
 
   /**
-   * Refuses while other regions may have rows that this partition's disks have lost. Until then it
-   * must not correct late writes, because it could take its own lost rows for such writes.
+   * Returns a refusal while the partition may have started from older disks, so that other regions
+   * may have rows that it has lost. During that time the partition must not correct late writes,
+   * because it could take its own lost rows for such writes.
    */
   Optional<Refusal> checkVerified();
 

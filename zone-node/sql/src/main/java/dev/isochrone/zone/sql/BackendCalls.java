@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
  * calls end within seconds.
  */
 public interface BackendCalls {
-  /** The session with a pid, or all backends. Other nodes leave out those without locks. */
+  /**
+   * Lists the session with this pid, or without a pid all backends of the node. In the latter case,
+   * a node other than this one leaves out the backends that neither hold nor await a lock.
+   */
   CompletableFuture<Outcome<List<Backend>>> list(NodeEntry node, OptionalInt pid);
 
   /** The sessions in the database with this OID. */

@@ -29,7 +29,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Asks the nodes for their backends, and signals sessions with the rights of one caller. */
+/**
+ * Asks the nodes for their <b>backends</b>, the sessions and transactions that views such as {@code
+ * pg_stat_activity} list. It also signals sessions, to cancel or end them, with the rights of one
+ * caller.
+ */
 record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) implements Backends {
   /** Runs a change if the caller may make it, and records it in the audit log. */
   @FunctionalInterface
@@ -103,6 +107,7 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
     Optional<NodeEntry> node =
         nodes(any -> true).filter(each -> each.id().name().equals(session.node())).findAny();
     String detail = "pid %s of %s at %s".formatted(session.pid(), session.user(), session.node());
+    // A signal that a role of SQL permits needs no right in the cluster, but is still audited.
     Set<Action> actions = isPermitted ? Set.of() : Set.of(Action.OPERATE);
     AtomicBoolean isSent = new AtomicBoolean();
     audited.run(

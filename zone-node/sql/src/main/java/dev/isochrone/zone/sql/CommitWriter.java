@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the rows of a staged commit in sorted blocks. It wraps a {@link BulkWriter}, so that it
- * can be cancelled, and throws {@code SqlException}. Not thread-safe.
+ * Writes the rows of a staged commit in sorted blocks. It wraps a {@link BulkWriter}, and adds what
+ * SQL needs: a cancelled statement stops the writing, and a refusal becomes a {@code SqlException}.
+ * Not thread-safe.
  */
 final class CommitWriter implements AutoCloseable {
   private final BulkWriter rows;
@@ -36,7 +37,11 @@ final class CommitWriter implements AutoCloseable {
     }
   }
 
-  /** See {@link BulkWriter#findSharedHome}. */
+  /**
+   * The home of a write's row, if its document may be packed into one stored row with other
+   * documents of that home. Empty if the table may have subjects, because each document is then
+   * encrypted under the key of its own row's subject.
+   */
   Optional<Home> findSharedHome(TableSpec table, EncodedWrite write) {
     try {
       return rows.findSharedHome(table, write.tuple());
@@ -45,7 +50,10 @@ final class CommitWriter implements AutoCloseable {
     }
   }
 
-  /** Returns the last version of each home, once the leaders have all rows. */
+  /**
+   * Waits until the leaders have applied all rows. Returns, for each home, the newest row version
+   * that this writer has created there.
+   */
   @CanIgnoreReturnValue
   List<Version> finish() {
     try {

@@ -72,6 +72,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   private final NodeStores stores;
   private final StoreContext context;
   private final Engine engine;
+  /** The node itself as a caller, under whose rights expired rows are deleted. */
   private final Caller node;
 
   /**
@@ -282,6 +283,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
 
   /**
    * How a caller names the values in its documents: by their columns, or by their stored fields.
+   * The two can differ. After {@code RENAME COLUMN price TO cost}, the stored documents still have
+   * the field {@code price}. A {@code ColumnView} translates between them.
    */
   record Naming(TableGrants grants, boolean isByColumn) {
     Document show(ColumnView view, Document stored) {
@@ -291,8 +294,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     /**
      * The values of a stored row that stay unless the write names them: all for a merge or patch,
      * and none for a put. There is one exception. A client of 0.3.0 merges by a conditional put of
-     * the version that it has read, which lacks the values that the stored document only implies.
-     * So these stay.
+     * the version that it has read. That version lacks the values that the stored document only
+     * implies, such as the default of a column that was added later. So these stay.
      */
     Document kept(ColumnView view, Document stored, RowWrite row, boolean isMerge) {
       if (isMerge || row.patch().isPresent()) {

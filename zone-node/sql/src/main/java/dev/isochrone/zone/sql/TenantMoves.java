@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the tenants that follow their users, when the controllers say so. The controllers know a
- * tenant only by a <b>token</b>, a hash of its key, which this node looks up in its own sample of
- * recent writes. Thread-safe; never blocks.
+ * Moves a tenant to the region that writes it most, when the controllers say so. That happens in
+ * tables whose rows are set to <b>follow their users</b>. The controllers know a tenant only by a
+ * <b>token</b>, a hash of its key, which this node looks up in its own sample of recent writes.
+ * Thread-safe; never blocks.
  */
 public final class TenantMoves implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TenantMoves.class);
@@ -42,6 +43,7 @@ public final class TenantMoves implements AutoCloseable {
   private final AccessControl access;
   private final IntSupplier pids;
   private final ExecutorService thread;
+  /** The pid of the SQL session of the latest move, so that {@code close} can end that session. */
   private volatile int runningPid;
 
   public TenantMoves(NodeStores stores, Engine engine, AccessControl access, IntSupplier pids) {
@@ -87,7 +89,9 @@ public final class TenantMoves implements AutoCloseable {
         .filter(Tenant::followsUsers);
   }
 
-  /** The log gets no message of an error, which may quote values. */
+  /**
+   * Runs a move, and audits it. A failure is logged without its message, which may quote values.
+   */
   private void run(TenantMove move) {
     runningPid = pids.getAsInt();
     if (thread.isShutdown()) {

@@ -12,14 +12,21 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A sequence of commands and faults that the random operator plays on a cluster. Each constant
- * writes its steps into a {@link Script}. A round has one main story, and several side stories that
- * overlap with it. To teach the operator an operation, add a side story.
+ * A sequence of commands and faults that the random operator, a drill, plays on a cluster. Each
+ * constant writes its steps into a {@link Script}. The drill runs in rounds. A round has one main
+ * story, and several side stories that overlap with it. To teach the operator an operation, add a
+ * side story.
  *
  * <p>Stories stay within what the product promises to survive, whichever of their commands are
  * refused. Only main stories destroy data, and a round has one of them. A story ends at its first
- * refused command, so a step may rely on the commands before it. Its pauses and cuts end with it;
- * servers that it has killed stay down until {@code status} says to start them.
+ * refused command, so a step may rely on the commands before it. Its pauses of servers and cuts of
+ * the network end with it; servers that it has killed stay down until {@code isochrone status} says
+ * to start them.
+ *
+ * <p>In the steps, {@code BRIEFLY}, {@code PATIENTLY} and {@code FOR_NODES} say how long a command
+ * is repeated before it counts as refused. {@code await(5, 15)} waits 5 to 15 seconds. {@code
+ * wide()} is the region with three replicas, and {@code region(a, b)} picks any region
+ * <i>except</i> a and b.
  */
 public enum Story {
   /** Partitions change while one node is down. Then another node is lost for good. */
@@ -321,7 +328,7 @@ public enum Story {
   enum Role {
     /** In turn with the other main stories. */
     MAIN,
-    /** As the main story, if the cluster needs it. */
+    /** As the main story, if the cluster needs it: an upgrade is due, or regions are missing. */
     WHEN_DUE,
     /** At random, beside a main story. */
     SIDE

@@ -31,9 +31,9 @@ final class RoutedRows {
   private static final int BLOCK_BYTES = 256 << 10;
 
   /**
-   * Among at least {@code MANY_ROWS} rows, a gap of so many slots separates two buckets of an
-   * index, and ends the block. A block with both buckets would span the key ranges of other
-   * buckets' blocks, so a replica could not append it whole.
+   * Among at least {@code MANY_ROWS} rows, a gap of so many slots ends a block. Such gaps occur in
+   * an index, whose entries lie in only a few slots, its <b>buckets</b>. A block with two buckets
+   * would span the key ranges of other buckets' blocks, so a replica could not append it whole.
    */
   private static final int SLOT_GAP = 256;
 

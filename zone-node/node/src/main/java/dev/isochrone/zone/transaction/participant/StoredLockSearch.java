@@ -11,7 +11,12 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.StoredLocks;
 import java.util.List;
 
-/** Finds the rows of a request on which another transaction has {@link StoredLocks}. */
+/**
+ * Finds the rows of a lock request that a large transaction has locked. Such a transaction keeps
+ * its row locks not in memory, but as rows of a hidden table ({@link StoredLocks}). The constructor
+ * computes the keys that conflicting locks would have, and {@code findHeld} looks for them in the
+ * store.
+ */
 final class StoredLockSearch {
   private final Routes routes;
 
@@ -21,6 +26,8 @@ final class StoredLockSearch {
   StoredLockSearch(Routes routes, Call.Acquire call) throws RefusedException {
     this.routes = routes;
     for (StoredKey row : call.keys()) {
+      // A table has at most one holder of stored locks. Skip the row if there is none, or if the
+      // holder is the transaction that asks.
       if (!StoredLocks.holder(routes.directory(), row.tableId())
           .orElse(call.id())
           .equals(call.id())) {
@@ -35,7 +42,7 @@ final class StoredLockSearch {
     return obstacles.isEmpty();
   }
 
-  /** Blocks on the disk. */
+  /** The requested rows for which a conflicting lock exists. Blocks on the disk. */
   List<StoredKey> findHeld(PartitionReplica leader) {
     return obstacles.keySet().stream()
         .filter(row ->

@@ -22,12 +22,13 @@ import java.util.Optional;
  * The row locks that a large transaction has moved from memory into the hidden tables of its
  * patches. Pure.
  *
- * <p>A lock is a row whose key is that of the locked row plus one more component, as with the
- * chunks of a large value. So it has the same home and slot, follows splits, and reaches the heirs.
- * That component names the mode, so a lock is never overwritten, and another commit only has to
- * check that some keys are absent.
+ * <p>A lock is a row whose key is that of the locked row plus one more component. (The chunks, the
+ * pieces in which a large value is stored, have such keys too.) So a lock has the same home and
+ * slot as its row, follows splits, and reaches the heirs. That component names the mode, so a lock
+ * is never overwritten, and another commit only has to check that some keys are absent.
  */
 public final class StoredLocks {
+  /** The modes that are stored, the weakest first. A lock's key has the position in this list. */
   private static final List<RowLockMode> MODES =
       List.of(RowLockMode.KEY_SHARE, RowLockMode.SHARE, RowLockMode.WRITE, RowLockMode.KEY_WRITE);
 

@@ -52,8 +52,9 @@ import java.util.stream.Collectors;
  * any point. Never blocks.
  *
  * <ol>
- * <li>It learns which of the partition's intents have committed. An <b>intent</b> has the writes
- * that a commit over regions has left with the standby of the failed region.
+ * <li>It learns which of the partition's intents have committed. A commit over several regions
+ * leaves a copy of each region's writes, an <b>intent</b>, with that region's standby, so that the
+ * commit survives a failover.
  * <li>It takes the inherited rows of transactional tables back to the cut. The undone versions
  * become conflict records, unless the next step writes them again.
  * <li>It completes the committed intents by writing their rows.
@@ -135,6 +136,7 @@ record CutRevert(
     return previous;
   }
 
+  /** Logs one command after another, until no lost version is left. */
   private Step<Step.Ok> revert(Home home, LostVersions lost, Set<RowVersion.CauseOf> completed)
       throws RefusedException {
     // A row that had moved to the failed region may go back to the last write of its home before
@@ -188,8 +190,8 @@ record CutRevert(
 
   /**
    * Writes the rows of an intent, unless they already have this content or a later one. It also
-   * stores receipts, so that the failed region's own versions of these writes don't count as lost
-   * when they arrive.
+   * stores a <b>receipt</b> for each write, a note that the heir has completed it. So the failed
+   * region's own versions of these writes don't count as lost when they arrive.
    */
   private Step<Step.Ok> complete(Redo redo) throws RefusedException {
     boolean hasReceipts = FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
@@ -220,6 +222,10 @@ record CutRevert(
         : Step.refused(Refusals.OTHER_DIRECTORY);
   }
 
+  /**
+   * Reports that the partition is done, with a time after all that it has written for the cut.
+   * Refused if a split or merge has changed its slots meanwhile.
+   */
   private Step<CutAnswer> answer(List<SlotRange> slots) {
     PartitionMetadata metadata = leader.metadata();
     return metadata.identity().orElseThrow().slots().equals(slots)

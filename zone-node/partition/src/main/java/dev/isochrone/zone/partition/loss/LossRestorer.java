@@ -24,10 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Repairs a partition whose disks went back in time, as long as this replica leads. It reads the
- * newer rows from all other regions, logs them so that apply merges them, and then ends the loss.
- * Merging a row twice changes nothing, so the next leader simply begins again. Used by one thread;
- * never blocks.
+ * Repairs a partition whose disks went back in time, as long as this replica leads. Such a
+ * partition has a <b>loss</b> in its metadata: another region has applied changes of it that it no
+ * longer has. This class makes one <b>pass</b> over the newer rows of each other region, logs them
+ * so that apply merges them with the stored rows, and then ends the loss. Merging a row twice
+ * changes nothing, so the next leader simply begins again. Used by one thread; never blocks.
  */
 public final class LossRestorer {
 
@@ -46,7 +47,10 @@ public final class LossRestorer {
     boolean report(HlcTimestamp before, PartitionMetadata state);
   }
 
-  /** What is being restored. After a merge the slots differ, so the passes begin again. */
+  /**
+   * What is being restored. A merge of partitions changes the slots in the identity, and so makes a
+   * new task, whose passes begin again.
+   */
   private record Task(Lineage.Loss loss, PartitionIdentity own) {}
 
   private final Replica replica;
@@ -55,6 +59,7 @@ public final class LossRestorer {
   private final Reporter reporter;
   private final SortedMap<Origin, RowPull> passes = new TreeMap<>();
   private Optional<Task> task = Optional.empty();
+  /** The partition's closed timestamp when this replica began the task. */
   private HlcTimestamp begunAt = HlcTimestamp.MIN;
 
   public LossRestorer(
@@ -86,14 +91,20 @@ public final class LossRestorer {
 
   private void advance(Task due) {
     Lineage.Skipped skipped = due.loss().skipped();
+    // The lost writes are from before the first time that the log closed after its start from the
+    // older disks. If the loss does not record that time, the start of this task stands in for it.
     HlcTimestamp before = skipped.equals(Lineage.Skipped.UNKNOWN) ? begunAt : skipped.before();
     boolean isReported = reporter.report(before, replica.metadata());
+    // The disks may be so old that other regions have forgotten deletions which this partition
+    // lacks. Their rows can then not repair it.
     if (due.loss().isTooOld()) {
       return; // Only an operator can end it.
     }
     Directory current = directory.get();
     boolean isComplete = true;
     for (RegionEntry region : current.regions().values()) {
+      // Skip this partition's own region, and departing regions to which there are no links any
+      // more.
       if (region.origin().equals(due.own().self().origin())
           || current.departure(region.region()).filter(Departure::isSealed).isPresent()) {
         continue;

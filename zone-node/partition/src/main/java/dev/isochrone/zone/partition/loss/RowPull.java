@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads another region's rows in the slots of one local partition, page by page, and passes the
- * pages to a {@code Purpose}. It stops at a refusal, and the next {@code advance} continues from
- * there. Used by one thread; never blocks.
+ * pages to a {@code Purpose}. A partition does that to get its rows back after a start from older
+ * disks, and an heir does it to find late writes. The pull stops at a refusal, and the next {@code
+ * advance} continues from there. Used by one thread; never blocks.
  */
 public final class RowPull {
   private static final Logger LOG = LoggerFactory.getLogger(RowPull.class);
@@ -86,6 +87,7 @@ public final class RowPull {
     }
   }
 
+  /** The position at the start of the partition's first slots from this slot on. */
   private Position from(int slot) {
     return new Position(
         own.slots().stream()
@@ -113,6 +115,11 @@ public final class RowPull {
         });
   }
 
+  /**
+   * The position after a page. The other region may divide the slots differently, so a page covers
+   * them only up to its {@code last} slot. The pull finishes these slots, and then goes on behind
+   * them.
+   */
   private Position after(SlotRange slots, RestorePage page) {
     int last = page.last().number();
     return page.next().isEmpty()
@@ -121,9 +128,9 @@ public final class RowPull {
   }
 
   /**
-   * Asks the partition that owns the first slot in the directory. If that refuses, it asks the
-   * partition that gives the owner its slots in a split or merge. The giver keeps the slots while
-   * it has a loss itself, and may be waiting for this region in turn.
+   * Asks the other region's partition that owns the first slot in the directory. If that refuses,
+   * it asks the partition that gives the owner its slots in a split or merge. The giver keeps the
+   * slots while it must get lost rows back itself, and may be waiting for this region in turn.
    */
   private CompletableFuture<Outcome<RestorePage>> read(
       RegionEntry region, RestorePage.Query query) {

@@ -20,9 +20,20 @@ import java.util.Set;
 
 /**
  * Appends stored rows and their conflict records to the outbox once more, for peers that may lack
- * them: in a copy of all rows, in the relay of a departed region's writes, for new holders, and in
- * a merge. Multi-master rows are sent with all their versions, because a version of this region may
- * have been replaced by one that the peer still lacks. Used by the apply thread.
+ * them. Used by the apply thread. There are five occasions:
+ *
+ * <ul>
+ * <li>{@code copy}: a peer needs a copy of all rows, for example because it has just joined.
+ * <li>{@code relay}: a region has <b>departed</b> (left the cluster, or was declared lost), and
+ * some peers may lack its last writes.
+ * <li>{@code resend}: a peer lacks a version of a multi-master row.
+ * <li>{@code handOver}: regions become holders of a row, by a departure or a relocation.
+ * <li>{@code inherit}: another partition merges into this one.
+ * </ul>
+ *
+ * <p>Multi-master rows are sent with all their versions, because a version of this region may have
+ * been replaced by one that the peer still lacks. A conflict record is <b>undecided</b> while only
+ * another region has seen the version lose, and the version's own region has not confirmed that.
  *
  * <p>Changes are built with the placeholder sequence 1, and get their number when they are
  * appended.
@@ -70,7 +81,7 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
 
   /**
    * Appends a row and its decided records for all peers. Without a relocation, a row is left out
-   * unless this version is its newest.
+   * unless this version is its newest, because a later version is sent anyway.
    */
   public void handOver(RowKey version) {
     StoredKey key = version.key();
@@ -181,6 +192,7 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
    * any version may have forgotten it.
    */
   private boolean mayHaveMoved(StoredKey key, StoredRow row) {
+    // Only a move gives a row an epoch of FIRST or more.
     return row.version().homeEpoch() >= HomeVersions.FIRST || rules.isRelocated(key);
   }
 

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * One step of a pass over a partition's rows, in the order of their stored keys.
+ * One step of a <b>pass</b>, in which a partition's leader goes through the stored rows in the
+ * order of their keys, and chooses rows to send to other regions. The leader puts each step into
+ * the log. When a replica applies the step, it appends the chosen rows to its outbox.
  *
  * @param after the key up to which the pass had come; empty at first
  * @param upTo the key up to which it has come now
@@ -21,7 +23,10 @@ public record RowStep(Bytes after, Bytes upTo, boolean isLast, List<StoredKey> k
 
   public static final int KEYS_MAX = 1_000;
 
-  /** Part of the log's format: replicas with another value would diverge. */
+  /**
+   * A step is cut short once it has appended more than this. The value is part of the log's format:
+   * replicas with another value would diverge.
+   */
   private static final long APPENDED_BYTES_MAX = 4L << 20;
 
   public RowStep {

@@ -35,6 +35,10 @@ import java.util.Optional;
  * <b>rewrites</b> the row: it writes the stored content again, or a tombstone if there is none, as
  * a new version with this region's home epoch. That version wins in the regions that have applied
  * the late write.
+ *
+ * <p>Apply can't read the directory. So the leader lists in the command the <b>candidates</b>, the
+ * changes that may be late, each with the home version at which its writer lost the row ({@code
+ * lostAt}). This class decides which of them are late.
  */
 final class LateRows {
   /**
@@ -147,9 +151,10 @@ final class LateRows {
   }
 
   /**
-   * Whether this partition serves the row. If not, it must not rewrite the row, because it may lack
-   * the last write of another former home. It also need not, because no reader has missed the late
-   * version.
+   * Whether this partition serves the row: this region has not lost the row in turn, is not leaving
+   * the cluster, and has the freezes of the row's other former homes. If not, it must not rewrite
+   * the row, because it may lack the last write of another former home. It also need not, because
+   * no reader has missed the late version.
    */
   private boolean isServed(Candidate candidate) {
     return candidate.epoch() != Candidate.PASSED_ON

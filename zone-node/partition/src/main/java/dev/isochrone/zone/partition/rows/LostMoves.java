@@ -28,6 +28,11 @@ final class LostMoves {
    * can't have had it. That can't happen after a move that the directory has kept, because the new
    * home has all versions of older epochs before it writes.
    *
+   * <p>The <b>winner</b> is the version with the greater home epoch. Its writer can't have had the
+   * <b>loser</b> if the loser has the later time, or in the two cases that the code explains.
+   *
+   * @param arrived the version that the change brings from another region
+   * @param stored the version that this partition has
    * @param named the freeze that the change's batch names
    */
   static Optional<ConflictRecord> findLoss(
@@ -37,7 +42,8 @@ final class LostMoves {
       Freeze named,
       RoutingRules rules,
       HlcTimestamp now) {
-    // A restore skips many home versions, which shows it. Without one nothing is recorded, as in
+    // A restore of the directory raises the home version by SKIPPED_BY_RESTORE, so a version that
+    // high shows that there was a restore. Without a restore nothing is recorded. That matches
     // earlier releases, which never share a log with a restored directory.
     boolean isRestored =
         rules.freeze().later(named).homeVersion() >= HomeVersions.SKIPPED_BY_RESTORE;

@@ -147,9 +147,9 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Writes the rows of a block under one stamp, up to the first one that is refused. After a
-   * refusal, the sender repeats the whole block. It needs the format feature {@code
-   * STAGED_COMMITS}.
+   * Writes the rows of a block, a sorted part of what a staged commit uploads, under one stamp. It
+   * stops at the first row that is refused. After a refusal, the sender repeats the whole block. It
+   * needs the format feature {@code STAGED_COMMITS}.
    *
    * @param isHidden whether no reader can see the table yet
    * @param isPatch whether the versions name a patch as their cause; needs {@code EXACT_LOSSES}
@@ -190,15 +190,19 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Replays or drops a lost version, once. It is routed like a write of its row.
+   * Settles a conflict record: replays or drops its lost version, once. It is routed like a write
+   * of its row.
    *
    * @param isWritten whether a transaction has replayed the version, so that only the record
-   *     changes
+   * changes
    */
   record Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy, boolean isWritten)
       implements RowCommand {
 
     private static final CommandKind KIND = new CommandKind(34, "settle", Settle::read);
+    /**
+     * Stands in the place of the settlement's number, and means a replay with {@code isWritten}.
+     */
     private static final int WRITTEN = 4;
 
     public Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy) {
@@ -241,10 +245,14 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Applies changes of a partition in another region.
+   * Applies changes of a partition in another region. There are three encodings: the batch alone,
+   * the batch with {@code late}, and both with the layout version. {@code encode} takes the
+   * shortest that fits.
    *
+   * @param late the changes that may be late writes of a failed region, as the leader has found
+   * them
    * @param layoutVersion the version of this region's layout by which the batch was split into
-   * parts. It may be 0 as long as no partition has merged
+   * parts, one for each partition. It may be 0 as long as no partition has merged
    */
   record Remote(ChangeBatch batch, LateChanges late, long layoutVersion) implements RowCommand {
 

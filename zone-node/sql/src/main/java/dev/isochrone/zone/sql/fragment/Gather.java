@@ -47,13 +47,19 @@ import org.jspecify.annotations.Nullable;
  * the gateway. Not thread-safe.
  *
  * <p>For each home it keeps the <b>rest</b>: the pieces, or ranges of keys, that are not read yet.
- * A home has at most one call under way. Only a reply that is accepted shortens the rest, so no row
- * counts twice, whatever fails and is routed again.
+ * A home has at most one call under way. Its reply has some outputs, and the pieces that the call
+ * has left unread. Only a reply that is accepted shortens the rest, so no row counts twice,
+ * whatever fails and is routed again.
+ *
+ * <p>A strong read asks each home. Any other read sends all pieces to this region, which reads its
+ * copies as of {@code copiesAt}.
  */
 public final class Gather {
   private static final Duration CALL_MAX = RegionMerge.TIME_MAX.plusSeconds(2);
 
-  /** The keys of one call's pieces, which share its message with the fragment. */
+  /**
+   * The most bytes of keys in the pieces of one call, which share its message with the fragment.
+   */
   private static final int PIECE_BYTES_MAX = 512 << 10;
 
   private static final class AtHome {
@@ -63,8 +69,14 @@ public final class Gather {
     /** How many of the first pieces of the rest the call under way has. */
     int sent;
 
+    /** The pending reply; null if no call is under way. */
     volatile @Nullable Step<Reply> reply;
+    /**
+     * Whether the home has kept the fragment from an earlier call, so that a large one need not be
+     * sent again.
+     */
     boolean hasFragment;
+    /** The partitions that were asked, which {@code close} may have to tell to cancel. */
     final Set<Integer> asked = ConcurrentHashMap.newKeySet();
 
     AtHome(Origin origin) {
@@ -231,6 +243,13 @@ public final class Gather {
         });
   }
 
+  /**
+   * Takes a reply's outputs, and shortens the rest. A strong read also notes the rows as read, so
+   * that the commit can validate them.
+   *
+   * <p>The reply is refused, and its pieces stay in the rest, if the home has not computed it, or
+   * if the transaction's snapshot has meanwhile advanced past the reply's time.
+   */
   private Step<List<Bytes>> accept(AtHome home, Reply reply, TimeLimit deadline) {
     home.hasFragment = !(reply instanceof Reply.Unknown);
     if (!(reply instanceof Reply.Computed computed)

@@ -30,14 +30,24 @@ import java.util.stream.Stream;
 
 /** Changes tables at the controllers, and waits until the nodes obey. Thread-safe. */
 final class GrpcDirectoryChanges implements DirectoryChanges {
-  /** A statement may sort or compute for a while without a request. */
+  /**
+   * An idle transaction that keeps tables closed is reported to operators only after this time,
+   * because a statement may sort or compute for a while without a request.
+   */
   private static final Duration IDLE_UNREPORTED_MAX = Duration.ofMinutes(1);
 
   private final NodeParts node;
 
   private final DefinitionCalls calls;
+  /**
+   * Spare ids from a batch that the controllers have set aside, and that no table will get as its
+   * present id. A table that a migration creates takes one as its <b>first id</b>: the id that
+   * gives its OID, and stays when a load or rewrite replaces the table.
+   */
   private final Queue<Integer> reservedIds = new ConcurrentLinkedQueue<>();
+  /** The staged commits that are under way on this node, which {@code renewLoads} keeps alive. */
   private final Set<GrpcCommit> commits = ConcurrentHashMap.newKeySet();
+  /** The same for the loads that stand in for staged commits at older format levels. */
   private final Set<LoadCommit> loads = ConcurrentHashMap.newKeySet();
 
   GrpcDirectoryChanges(NodeParts node, DirectorySpread spread) {
@@ -58,6 +68,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
 
   @Override
   public boolean isAvailable(Waiter waiter) {
+    // The fence check for no tables changes nothing, and so serves as a ping.
     var noTables = CheckFenceRequest.newBuilder().setClusterId(node.cluster().hex()).build();
     return waiter.await(calls.call(DefinitionsGrpc.getCheckFenceMethod(), noTables))
         instanceof Outcome.Done;

@@ -41,7 +41,12 @@ import java.util.stream.Stream;
 /**
  * Stands in for a staged commit while the format level has none, until an upgrade is finalized. It
  * runs as one load, so it can only replace all rows of every table that it closes, and refuses
- * anything else. A timer renews the load.
+ * anything else.
+ *
+ * <p>{@code close} begins the load, and the controllers create a hidden table, the
+ * <b>replacement</b>, for each closed table. {@code create} only returns these replacements, and
+ * the caller fills them. {@code commit} then puts them in the place of their tables. Meanwhile a
+ * timer renews the load, because the controllers end a load that stays silent.
  */
 final class LoadCommit implements DirectoryChanges.Commit {
   private final DefinitionCalls calls;
@@ -54,9 +59,12 @@ final class LoadCommit implements DirectoryChanges.Commit {
   private final Map<Integer, TableSpec> successors = new ConcurrentSkipListMap<>();
 
   private String id;
+  /** The request for every step after the begin. It names the load and its tables. */
   private volatile RelayedRequest request = RelayedRequest.getDefaultInstance();
   private volatile boolean isExpired;
+  /** The replacements, in the order of {@code successors}. */
   private List<TableSpec> hidden = List.of();
+  /** Whether {@code create} has handed the replacements out to be filled. */
   private boolean isFilled;
 
   /** The load is in {@code renewed} from its begin until its end. */
@@ -100,8 +108,9 @@ final class LoadCommit implements DirectoryChanges.Commit {
   }
 
   /**
-   * Begins the load, with the present tables as its basis. Any basis will do, because the engine
-   * compares the definitions once the tables are closed.
+   * Begins the load. The controllers refuse it unless its <b>basis</b>, a digest of all table
+   * definitions, is current. This method gives the present tables as the basis. Any basis will do,
+   * because the engine compares the definitions once the tables are closed.
    */
   private Outcome<LoadAnswer> begin() {
     SqlTables basis = node.directory().get().sqlTables();
@@ -118,6 +127,10 @@ final class LoadCommit implements DirectoryChanges.Commit {
         calls.insist(DefinitionsGrpc.getBeginLoadMethod(), begin, waiter));
   }
 
+  /**
+   * Opens all closed tables again by rolling the load back. A later {@code close} begins a new
+   * load.
+   */
   @Override
   public void reopen(List<TableSpec> tables) {
     require(tables.size() == successors.size());
@@ -171,7 +184,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
     return successors.values().stream().map(TableSpec::visibleName).distinct();
   }
 
-  /** A load keeps no moves. */
+  /** Does nothing, because a load does not pass moved homes on to its replacements. */
   @Override
   public void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens) {}
 
@@ -239,6 +252,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
     return calls.insist(Relays.methodFor(method), request, waiter.uncancellable());
   }
 
+  /** Renews the load again and again, until the controllers answer that it waits for no region. */
   private void awaitRegions() {
     LoadAnswer _ =
         SqlErrors.valueOf(

@@ -25,8 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Translates the messages of {@code isochrone.internal.v1.SqlLocks}. An invalid one throws {@link
- * IllegalArgumentException}.
+ * Translates the messages of {@code isochrone.internal.v1.SqlLocks}, with which nodes agree on
+ * table locks and advisory locks. A gateway sends claims to other nodes. These answer a request for
+ * a lock with a {@code Vote}, and published claims with a {@code Receipt}. An invalid message
+ * throws {@link IllegalArgumentException}.
  */
 final class LockWire {
   private LockWire() {}

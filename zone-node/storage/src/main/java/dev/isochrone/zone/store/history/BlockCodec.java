@@ -23,17 +23,29 @@ import java.util.function.Predicate;
 /**
  * Encodes entries of history as <b>blocks</b>, the units in which a {@link Segment} file is written
  * and read. A block has a length and a checksum, and is encrypted if the node has a key.
+ *
+ * <p>An entry says what a row was ({@code row}) until the time ({@code until}) at which a {@code
+ * greater} version replaced it. The time in that version's stamp is never before {@code until}, and
+ * is stored as the difference.
  */
 record BlockCodec(Keyring keys) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of history", 1);
   private static final int PLAIN = 0;
   private static final int ENCRYPTED = 1;
+  /** A flag of an entry: the old version arrived only after the greater one. */
   private static final int OVERTAKEN = 1;
+  /** A flag of an entry: the greater version is an erasure. */
   private static final int ERASED = 2;
+  /**
+   * A flag of an entry: the row is multi-master, and the entry ends with what the row has become.
+   */
   private static final int MERGED = 4;
   private static final int ENTRY_BYTES_MIN = 12;
 
-  /** Encodes the block that continues a segment, under the primary key if there is one. */
+  /**
+   * Encodes the block that continues a segment. It is encrypted if the keyring has a <b>primary</b>
+   * key, the encryption key for new data. Otherwise the keyring notes that the disk has plaintext.
+   */
   Bytes encode(Segment segment, List<OldVersion> entries) {
     Bytes plain = encodeEntries(entries);
     Optional<DataKey> key = keys.primary();

@@ -34,6 +34,9 @@ public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
               || bytes > limit.bytesMax
               || hasTakenLong.getAsBoolean())) {
         FeedPosition last = taken.get(taken.size() - 1).position();
+        // The page may end only between two different positions, because the next page continues
+        // after a position, and would miss further changes at the same one. `whole` is the end of
+        // the last time whose changes were all taken.
         if (next.position().isAfter(last)) { // No token lies between equal positions.
           FeedPosition whole = next.position().beforeTime();
           FeedPosition end = taken.get(0).position().isAfter(whole) ? last : whole;

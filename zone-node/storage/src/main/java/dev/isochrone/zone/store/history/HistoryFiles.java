@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * The directory of a replica's history. It exists from the first write on. Thread-safe. Methods
- * throw {@link NoSuchFileException} for a file that they need and don't find.
+ * The directory on disk in which a replica keeps its history, the former versions of its rows. It
+ * exists from the first write on. Thread-safe. Methods throw {@link NoSuchFileException} for a file
+ * that they need and don't find.
  */
 public interface HistoryFiles {
   /** The sizes of all files, by name. */
@@ -23,8 +24,9 @@ public interface HistoryFiles {
   void write(String name, int offset, Bytes content) throws IOException;
 
   /**
-   * Adds a durable file of another directory of the same kind, in place of any with this name.
-   * Neither may write it afterwards.
+   * Adds a durable file of {@code owner}, another directory of the same kind, in place of any file
+   * with this name. The child of a split shares its parent's history that way. Neither directory
+   * may write the file afterwards.
    */
   void link(HistoryFiles owner, String name) throws IOException;
 

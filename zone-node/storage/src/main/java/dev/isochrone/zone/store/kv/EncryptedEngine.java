@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encrypts the values of another engine with the primary key. Keys stay readable, because the
- * engine orders them. Reads values under any key, and plaintext.
+ * Encrypts the values of another key-value engine. New values get the keyring's <b>primary</b> key,
+ * the encryption key for new data, or stay plaintext if there is none. The keys of the entries stay
+ * readable, because the engine orders them. Reads accept values under any encryption key of the
+ * keyring, and plaintext.
  */
 public final class EncryptedEngine implements FileEngine {
   /** The first byte of an encrypted value. A plain value begins with its format number, 1. */
@@ -42,6 +44,7 @@ public final class EncryptedEngine implements FileEngine {
   @Override
   public void write(KvBatch batch, Runnable step) {
     Optional<DataKey> key = keys.primary();
+    // The node keeps track of whether its disk may have rows, or keys of rows, in plaintext.
     if (key.isEmpty() && batch.changes().stream().anyMatch(EncryptedEngine::hasRow)) {
       keys.noteUse(Keyring.PLAIN);
     } else if (batch.changes().stream()
@@ -90,7 +93,8 @@ public final class EncryptedEngine implements FileEngine {
   }
 
   /**
-   * The associated data of the encryption, so that a value can't be decrypted under another key.
+   * The associated data of the encryption, so that a value can't be decrypted after it was copied
+   * to another entry.
    */
   private static byte[] place(ColumnFamily family, Bytes key) {
     byte[] place = new byte[1 + key.length()];

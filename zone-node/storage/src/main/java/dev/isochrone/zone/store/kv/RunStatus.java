@@ -4,7 +4,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The state of an engine's runs, and of its work on them.
+ * The state of a storage engine's runs, and of its three kinds of background work on them. A
+ * <b>merge</b> combines several runs. A <b>scrub</b> reads all runs to find damage. The
+ * <b>conversion</b> moves the rows of a store of an earlier release from Xodus into runs.
  *
  * @param unconvertedBytes an estimate of what has yet to move into runs; 0 once they have all rows
  * @param recordBytes the size of all that is not in runs, which each checkpoint reads

@@ -23,9 +23,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores consecutive entries of the outbox as one record, because Xodus takes microseconds for each
- * put and deletion. The entries are compressed like a block of a run. Readers of the engine see the
- * single entries.
+ * Stores consecutive entries of the outbox as one record, a <b>block</b>. The outbox is in the
+ * key-value store Xodus (the parameter {@code records}), which takes microseconds for each put and
+ * deletion. The entries are compressed like a block of a run. Readers of the engine see the single
+ * entries.
+ *
+ * <p>An entry's key is its sequence number in 8 bytes. Entries outside blocks are single records
+ * under that key. A block's key has a ninth byte:
  *
  * <pre>
  *   key     the key of the last entry | 0
@@ -52,8 +56,9 @@ final class OutboxBlocks {
   }
 
   /**
-   * Translates a batch for the records. A block that loses some entries is replaced by single
-   * records of the others.
+   * Turns a batch that puts and deletes single entries into the batch for the stored records, some
+   * of which are blocks. A block that loses some entries is replaced by single records of the
+   * others.
    *
    * @param mayPack whether the format level allows blocks
    */
@@ -115,6 +120,10 @@ final class OutboxBlocks {
     return end - (first < 0 ? -first - 1 : first);
   }
 
+  /**
+   * Divides the entries into groups with consecutive sequences and about {@code BYTES_MAX} at most,
+   * and adds each group as a block or as single records.
+   */
   private static void put(List<KvEntry> ascending, boolean mayPack, List<KvChange> changes) {
     for (int from = 0, to = 1; from < ascending.size(); from = to++) {
       for (int bytes = 0;
