@@ -13,7 +13,10 @@ import dev.isochrone.model.request.SessionToken;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Converts request headers to and from protobuf. */
+/**
+ * Converts request headers to and from protobuf. A stream that carries many operations sends the
+ * fields that they share once, in its own header, so each operation's header omits these.
+ */
 public final class HeaderWire {
   private HeaderWire() {}
 

@@ -16,6 +16,7 @@ import java.util.Set;
  * node, and passes the reply on.
  */
 final class MeasuredReply implements OperationClient.Reply {
+  /** The refusals that count as a failure of the node. Others count neither way. */
   private static final Set<RefusalCode> UNFIT =
       Set.of(RefusalCode.NOT_READY, RefusalCode.OVERLOADED);
 
@@ -36,7 +37,10 @@ final class MeasuredReply implements OperationClient.Reply {
     node.onSent(sentNanos);
   }
 
-  /** A hedge has answered first. */
+  /**
+   * Counts a failure, because a <b>hedge</b>, the same get sent to a second replica after this one
+   * was slow, has answered first.
+   */
   void onOvertaken() {
     judge(/* isSuccess= */ false);
   }

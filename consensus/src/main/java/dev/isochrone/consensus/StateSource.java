@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** A complete state at one log position. It can be read once. */
+/**
+ * A complete state of a {@link ReplicatedStateMachine} at one log position, which Raft calls a
+ * snapshot. One member exports it, and another installs it in place of the log entries up to that
+ * position. It can be read once.
+ */
 public interface StateSource extends Closeable {
   LogPosition position();
 

@@ -9,9 +9,11 @@ import dev.isochrone.server.access.Demand;
 import dev.isochrone.zone.boot.FrontEnd;
 import java.util.Optional;
 
-/** Who the caller is, and the login. */
+/** The console's calls that tell who the caller is, and that log a user in. */
 final class SessionCalls {
   /**
+   * What the console shows about the caller, and about the node that serves it.
+   *
    * @param user empty without access control and certificate
    */
   record Visitor(
@@ -40,7 +42,7 @@ final class SessionCalls {
     return visit.caller().identity().map(Identity::principal).map(Object::toString);
   }
 
-  /** Returns the token of a password. */
+  /** Checks the request's user and password, and returns a token for further requests. */
   static String logIn(Visit visit) throws RefusedException {
     if (!visit.node().access().policy().isEnabled()) {
       Checks.require(visit.caller().authenticate("Access/Login"));

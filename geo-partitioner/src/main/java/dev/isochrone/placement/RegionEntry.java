@@ -11,13 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A region with its nodes and partitions.
+ * A region with its nodes and partitions. Several partitions can share one Raft log, which is named
+ * by the id of one of them, and moves to other nodes as a whole.
  *
  * @param origin the number of the region's current incarnation
  * @param nodes by id
  * @param coordinates the region's location, used when home rules by location are defined
  * @param moves by log, the changes of its nodes that are under way; only known to the region's own
- *     nodes
+ * nodes
  */
 public record RegionEntry(
     Region region,

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * A transaction that a failover has lost.
+ * A transaction that a failover has undone. An operator <b>settles</b> it, by replaying its writes
+ * or by dropping them.
  *
  * @param id opaque; ids sort by commit time
  * @param rows the number of rows, by the name of their table

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A relocation that is under way, has ended, or would begin.
+ * A relocation that is under way, has ended, or would begin. Its stages are {@code COPY} (the new
+ * holders get the rows), {@code SWITCH} (the new placement takes effect), {@code DRAIN} and {@code
+ * FORGET} (the former holders get the last writes, and then remove their rows), and {@code ENDED}.
  *
- * @param id 0 for a dry run, and if the cluster has had none
- * @param change for people
+ * @param id 0 for a dry run, and if the cluster has had no relocation
+ * @param change describes the change, for people
  * @param isGivenUp the old placement stays: the relocation was cancelled, or a region failed or
- *     left before the switch
+ * left before the switch
  * @param waitsFor the regions that have not finished the stage
  * @param rows empty after the stage COPY
  */
@@ -30,8 +32,12 @@ public record RelocationStatus(
   /**
    * Rows whose home or holders change.
    *
-   * @param scope for people, such as {@code value NL}
-   * @param from the home; empty in a multi-master table, and for a new value
+   * @param scope which rows of the table these are, for people, such as {@code value NL}
+   * @param from the present home; empty in a multi-master table, and for a new value of the home
+   * column
+   * @param to the home after the relocation
+   * @param copiedTo the regions that become holders
+   * @param forgottenBy the regions that stop being holders
    */
   public record Rows(
       TableName table,

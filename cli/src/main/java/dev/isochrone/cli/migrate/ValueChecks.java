@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the rows that Isochrone would refuse, with one scan of each table within the source. Sizes
- * are estimates, so a row close to a limit can pass here and stop the copy.
+ * Before a migration from PostgreSQL, finds the rows that Isochrone would refuse, with one scan of
+ * each table within the source database. Sizes are estimates, so a row close to a limit can pass
+ * here and stop the copy.
  */
 final class ValueChecks {
   /**

@@ -27,7 +27,13 @@ import dev.isochrone.replication.ReceiverAction;
 import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.wire.RefusalWire;
 
-/** Converts the messages of a link to and from protobuf, and validates them. */
+/**
+ * Converts the messages of a link to and from protobuf, and validates them. The sender opens a
+ * stream with a <b>hello</b>, and then sends batches of changes. The receiver answers with a
+ * <b>welcome</b>, which says how much it has applied, and then with acknowledgements, requests to
+ * resume at a sequence, or a refusal. A <b>session</b> is the sender's number for one stream; every
+ * answer but a refusal repeats it.
+ */
 final class ReplicationWire {
   private ReplicationWire() {}
 
@@ -167,6 +173,11 @@ final class ReplicationWire {
         welcome.getCredits());
   }
 
+  /**
+   * What the peer has applied: the cursor and frontier that all its partitions have reached, and
+   * the greatest ones, of the partition that is furthest ahead. A welcome whose greatest sequence
+   * is 0 gives only the former.
+   */
   private static Inbox.Applied applied(Welcome welcome) {
     long cursor = welcome.getAppliedSequence();
     HlcTimestamp frontier = new HlcTimestamp(welcome.getFrontier());

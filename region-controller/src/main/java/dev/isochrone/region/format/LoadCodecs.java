@@ -25,7 +25,11 @@ final class LoadCodecs {
 
   /**
    * This and the next five constants are flags for the optional parts of a load state. OPEN marks a
-   * table in a load, and STAGED a table in a staged commit; at most one of the two is set.
+   * table in a load, and STAGED a table in a staged commit; at most one of the two is set. PATCHES
+   * announces the spans of time in which patches were applied. OPEN_PATCHES adds a byte to each
+   * span, which says whether other transactions could write the table meanwhile. LOCK_HOLDER
+   * announces the id of the transaction whose row locks the hidden table stores. LOST_MOVES adds no
+   * bytes.
    */
   private static final int OPEN = 1;
 

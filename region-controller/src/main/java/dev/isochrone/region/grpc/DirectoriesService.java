@@ -72,6 +72,11 @@ import java.util.function.Supplier;
  * the directory here, and pass on changes of tables, domains and regions. Other controllers submit
  * commands, and fetch copies of the global directory. The work is delegated to {@link ControlPlane}
  * and the classes of the features.
+ *
+ * <p>The controllers keep two directories, each with its own version: the <b>global</b> one for the
+ * whole cluster, and one for their region. A node gets a <b>view</b> of both. It also gets both
+ * <b>states</b>, the directories in the controllers' own encoding, so that a restore of the
+ * controllers can read them back from the nodes.
  */
 public final class DirectoriesService {
 
@@ -84,6 +89,7 @@ public final class DirectoriesService {
   private final UpgradeRequests upgrades;
   private final RegionRemover remover;
   private final Function<DirectoryView, FetchedDirectory> copies;
+  /** Remembers recent answers, so that a caller gets only what has changed since its last one. */
   private final SentDirectories sent = new SentDirectories();
 
   /**
@@ -332,9 +338,11 @@ public final class DirectoriesService {
   }
 
   /**
-   * Sends another controller the global directory, unless it has this version. If the caller names
-   * the checksums of its tables and its annex, it gets only the changes of the tables, and the
-   * annex only if that differs.
+   * Sends another controller the global directory, unless it has this version. The directory has
+   * three parts: its tables, its <b>annex</b> (moved homes, the access policy and subjects, which
+   * are large and seldom change), and the rest, its <b>core</b>. If the caller names the checksums
+   * of its tables and its annex, it gets only the changes of the tables, and the annex only if that
+   * differs.
    */
   private CompletableFuture<Outcome<MirrorAnswer>> mirror(MirrorRequest request) {
     Duration wait = Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()));

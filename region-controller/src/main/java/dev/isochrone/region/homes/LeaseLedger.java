@@ -45,6 +45,10 @@ final class LeaseLedger {
    */
   private final Map<Region, Long> expectedSince = new HashMap<>();
 
+  /**
+   * For each node, the newest version of the lease policy that it obeys. A policy is <b>in
+   * force</b>, so that a failover may rely on it, once all nodes obey it.
+   */
   private final Map<NodeId, Integer> obeyed = new HashMap<>();
   private final SortedMap<Region, FailoverOrder> revoked = new TreeMap<>();
 

@@ -3,10 +3,11 @@ package dev.isochrone.region.load;
 import java.time.Duration;
 
 /**
- * When the controllers of a region answer uneven load.
+ * When the controllers of a region even out its load. They do so one <b>step</b> at a time, such as
+ * a split or a merge of partitions.
  *
  * @param after for how long a step must have been worthwhile, which is also the least time between
- *     two steps; zero: never
+ * two steps; zero: no step is ever taken
  * @param requestsPerSecondMin a node or partition that serves fewer is left alone
  * @param maySplit whether partitions are split and merged
  * @param partitionBytesMax a larger partition is split

@@ -61,7 +61,10 @@ public final class FollowDriver {
   private final WriterRounds rounds = new WriterRounds(policy);
   private long askedNanos;
 
-  /** What to do when the call in progress has ended. */
+  /**
+   * The call in progress. It completes with the next step, which {@code advance} runs on its own
+   * thread, or with nothing if the driver is idle.
+   */
   private CompletableFuture<Optional<Runnable>> pending = idle();
 
   private volatile Candidates latest = Candidates.paused(FollowPolicy.STARTING);

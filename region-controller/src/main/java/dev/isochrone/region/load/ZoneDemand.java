@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the nodes of a zone use together.
+ * What the nodes of a zone use together, and how many nodes that calls for. The controller keeps an
+ * <b>advised</b> number of nodes for each zone, which can differ from the number that the zone has.
+ * The methods say what the next advice should be.
  *
- * @param nodes how many it has, without drained ones
+ * @param nodes how many the zone has, without drained ones
  * @param processor in whole nodes: 1.5 is what three half-busy nodes use
  * @param disk in whole nodes
  * @param queued the commands that wait for log entries
@@ -31,6 +33,7 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
    */
   static final long QUEUED_HIGH = 2_000;
 
+  /** No node counts as spare while more writes than this are queued per node. */
   private static final long QUEUED_LOW = 200;
 
   static ZoneDemand of(List<NodeUsage> usages, long nodeBytesMax) {
@@ -41,7 +44,10 @@ record ZoneDemand(int nodes, double processor, double disk, long queued) {
         usages.stream().mapToLong(NodeUsage::queued).sum());
   }
 
-  /** The number of nodes that should replace the advised one. */
+  /**
+   * The number of nodes that the zone needs, given the number advised so far. It can rise by
+   * several nodes at once, but falls by at most one.
+   */
   int wanted(int advised) {
     double use = Math.max(processor, disk);
     if (use > HIGH * advised) {

@@ -7,9 +7,10 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
 /**
- * An encoded checkpoint on its way to another member.
+ * An encoded checkpoint, which has the whole state of a directory, on its way to another controller
+ * of that directory's Raft group.
  *
- * @param position the position of the checkpoint
+ * @param position the log position of the checkpoint
  * @param members the members of its group, as the log stores them; may be empty
  */
 public record ExportedCheckpoint(LogPosition position, Bytes content, Bytes members)

@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  * <p>All tables of one statement or load have the same time of their drop, which is after all
  * earlier drops. A <b>group</b> is a table with the indexes and sequences of its drop. It is purged
  * as a whole.
+ *
+ * <p>A load replaces a table by a successor with a new id, but the same <b>first id</b>. A method
+ * that returns "the same version" changes the directory's content without raising its version,
+ * because it does only a part of a command.
  */
 public record DroppedTables(GlobalDirectoryState state) {
   /**
@@ -173,6 +177,7 @@ public record DroppedTables(GlobalDirectoryState state) {
     return room.copy(next -> tables.forEach(table -> rename(next, table, closed(table, at))));
   }
 
+  /** The table as it is kept: dropped at this time, and no longer in a load or staged commit. */
   private static TableSpec closed(TableSpec table, HlcTimestamp at) {
     return table.with(table.load().with(Optional.empty())).droppedAt(at);
   }

@@ -217,6 +217,10 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     return changed.copy(next -> next.homes = next.homes.withNextVersion());
   }
 
+  /**
+   * Whether the directory remembers this step of this load for a table. The steps share the record
+   * of recent requests that have created a table.
+   */
   private boolean isRemembered(String step, TableName table) {
     return state.numbers().tableCreatedBy(request(step, table)).isPresent();
   }

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An operator's statement that the majority of a directory is lost for good.
+ * An operator's order to restore one of the controllers' directories, the global one or that of a
+ * region, because a majority of its voters is lost for good.
  *
  * @param region empty for the global directory
  * @param without names of the nodes and regions that are lost for good

@@ -11,8 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The events that wait for the writer, in the order of their arrival. Changes, requests and
- * refusals each have their own limit, so that one kind can't displace another. Thread-safe.
+ * The audit events that wait for the thread that writes the audit log, in the order of their
+ * arrival. Changes, requests and refusals each have their own limit, so that one kind can't
+ * displace another. The caller of a change waits until its event is on the disk, so a change wakes
+ * the writer at once. In a flood of refusals, the surplus is only counted, and the counts become
+ * <b>summaries</b>. Thread-safe.
  */
 final class AuditQueue {
   /** The limit of each kind, in estimated bytes of heap. */
@@ -27,7 +30,10 @@ final class AuditQueue {
     REFUSAL
   }
 
-  /** An event, its time, and for a change the answer to its caller. */
+  /**
+   * An event and its time. A change also has {@code written}, which tells its caller whether the
+   * event has reached the disk.
+   */
   record Item(AuditEvent event, Instant time, Optional<CompletableFuture<Boolean>> written) {}
 
   /** What the writer takes at once. After the last batch the queue accepts nothing. */
@@ -38,6 +44,10 @@ final class AuditQueue {
   private final RefusalLimiter refusals;
   private final long[] bytes = new long[Kind.values().length];
   private List<Item> items = new ArrayList<>();
+  /**
+   * Whether the writer should skip its wait for more events: a change is queued, or a kind has used
+   * an eighth of its limit.
+   */
   private boolean isUrgent;
   private boolean isFailing;
   private boolean isClosed;

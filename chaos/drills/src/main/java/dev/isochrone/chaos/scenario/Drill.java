@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
  * @param calibration time without faults at the beginning
  * @param rounds how often the whole sequence of faults is repeated, at least 1
  * @param limits maximum recovery times
- * @param commitsMin with fewer commits a run adds rounds, and is inconclusive in the end; 0 for
- *     none
+ * @param commitsMin the number of commits that a run needs. While it has fewer, it adds rounds, and
+ * if these don't suffice, it is inconclusive; 0 for no minimum
  * @param cluster the size of a cluster for this drill alone; empty for the usual, shared one
  */
 public record Drill(

@@ -47,8 +47,9 @@ final class KeyVersions {
   }
 
   /**
-   * Adds a conflict record. A version counts as withdrawn if any region has withdrawn its record,
-   * because that is the later state.
+   * Adds a conflict record. A region <b>withdraws</b> a record when a writer turns out to have read
+   * the losing version, which then was not lost. A version counts as withdrawn if any region has
+   * withdrawn its record, because that is the later state.
    */
   void addLossRecord(ConflictState.LossRecord record) {
     (record.withdrawn() ? withdrawn : recorded).add(record.loser());

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A table in a backup, with the {@link Chain chains} that hold its rows.
+ * A table in a backup, with the {@link Chain chains} that hold its rows. A <b>chain</b> has a
+ * <b>base</b>, which is a copy of the rows as of one moment, followed by their changes from the
+ * table's feed. So each chain can restore a range of moments.
  *
  * @param spec its last known definition, under its own name also after a drop
  * @param since before this time, the table had no rows that belong into this backup. MIN if it is
@@ -28,7 +30,7 @@ public record SavedTable(
     chains = List.copyOf(chains);
   }
 
-  /** Whether its next chain gets a feed. */
+  /** Whether its next chain gets a feed. Only a multi-master table without history has none. */
   public boolean hasFeed() {
     return spec.placement().locality().isHomed() || spec.attributes().hasHistory();
   }
@@ -37,6 +39,7 @@ public record SavedTable(
     return !until.equals(HlcTimestamp.MAX);
   }
 
+  /** Whether the base of a chain is still being copied. */
   public boolean isCopying() {
     return !chains.stream().allMatch(Chain::hasBase);
   }

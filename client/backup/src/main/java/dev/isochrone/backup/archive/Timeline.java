@@ -87,7 +87,11 @@ public final class Timeline {
     return TreeRangeSet.create(life.subRangeSet(Range.closedOpen(table.since(), table.until())));
   }
 
-  /** The moments for which the backup lacks the rows or the definition of a table. */
+  /**
+   * The moments for which the backup lacks the rows or the definition of a table: those that no
+   * chain (a copy of the rows with their later changes) covers, and those in a <b>doubt</b>, a span
+   * in which the table's name, definition or rows are unknown.
+   */
   RangeSet<HlcTimestamp> holesOf(SavedTable table) {
     RangeSet<HlcTimestamp> holes = table.hasRows() ? lifeOf(table) : TreeRangeSet.create();
     table.chains().forEach(chain -> holes.remove(chain.moments()));

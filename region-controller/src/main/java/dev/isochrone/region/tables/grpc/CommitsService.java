@@ -35,7 +35,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of {@code isochrone.internal.v1.Definitions} for staged commits. */
+/**
+ * The controller's end of the calls of {@code isochrone.internal.v1.Definitions} for staged
+ * commits. A node drives its commit by one call for each step. The service turns the step into a
+ * command for the directory, and answers with the commit's phase. Most steps begin a fence, which
+ * must end before the next step. A call without a step only asks for the phase, or takes over a
+ * decided commit whose node is silent.
+ */
 public record CommitsService(
     ControlPlane controlPlane, CommitDriver driver, DefinitionsService definitions) {
 
@@ -52,6 +58,10 @@ public record CommitsService(
                 .build());
   }
 
+  /**
+   * Reserves a block of numbers that SQL gives to new tables as their <b>first ids</b>, the ids
+   * that stay when a load or rewrite replaces a table. Returns the lowest number.
+   */
   private CompletableFuture<Outcome<Integer>> reserve(ReserveTableIdsRequest request)
       throws RefusedException {
     ReserveTableIds command = new ReserveTableIds(request.getRequest());
@@ -70,8 +80,8 @@ public record CommitsService(
   }
 
   /**
-   * Renews the commit, and answers with its phase. If the caller asks for it, the answer also says
-   * whether the commit's fence has ended.
+   * Notes that a node still works on the commit, and answers with its phase. If the caller asks for
+   * it, the answer also says whether the commit's fence has ended.
    */
   private CompletableFuture<Outcome<StepCommitAnswer.Builder>> answer(
       GlobalDirectoryState state, StepCommitRequest request) {

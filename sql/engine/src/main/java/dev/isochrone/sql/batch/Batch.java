@@ -18,9 +18,11 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of scanned rows, numbered from 0, over which a plan's fragment computes column by column.
- * The <b>selection</b> lists the rows that have passed all filters so far. A column is decoded into
- * a {@code Vector} at its first use, and only for the rows that are selected then. Not thread-safe.
+ * A batch of scanned rows, numbered from 0, over which a plan's <b>fragment</b>, the part that runs
+ * at the partitions, computes column by column. A <b>slot</b> here names a stored or computed
+ * column, and is unrelated to the slots of partitions. The <b>selection</b> lists the rows that
+ * have passed all filters so far. A column is decoded into a {@code Vector} at its first use, and
+ * only for the rows that are selected then. Not thread-safe.
  */
 public final class Batch {
   /** The rows and their vectors should stay in the processor's cache. */
@@ -120,6 +122,9 @@ public final class Batch {
     return List.copyOf(slots);
   }
 
+  /**
+   * Runs one step of the fragment over the batch. Each step has its own budget for {@code hold}.
+   */
   void apply(Consumer<Batch> step) {
     computedBytes = 0;
     step.accept(this);

@@ -53,6 +53,7 @@ record Arguments(List<Expr> written) {
         written, each -> each instanceof Expr.Argument marked ? marked.value() : each);
   }
 
+  /** Whether no argument has a name ({@code name => value}) or the keyword {@code VARIADIC}. */
   boolean isPlain() {
     return !Iterables.any(written, Expr.Argument.class::isInstance);
   }
@@ -79,6 +80,13 @@ record Arguments(List<Expr> written) {
                 .allMatch(i -> given.contains(i) || parameters.get(i).defaultText().isPresent()));
   }
 
+  /**
+   * For each argument, its position among parameters with these names. Empty if an argument fits no
+   * parameter, or names one that already has an argument.
+   *
+   * @param spreadsLast whether the last parameter is variadic, and takes all remaining positional
+   * arguments
+   */
   private Optional<List<Integer>> positions(List<String> names, boolean spreadsLast) {
     List<Integer> positions = new ArrayList<>();
     for (Expr argument : written) {

@@ -140,6 +140,7 @@ public record ExprBinder(
 
   private NamedValue column(Expr.Name name) {
     NamedValue column = binding.use(scope.resolve(name.parts()), scope);
+    // The listener exists only while the text of a view is being printed or amended.
     binding.textOf(scope).ifPresent(text -> text.onColumn(name, column, scope));
     return column;
   }

@@ -181,8 +181,8 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     }
     CallBinder.requirePlain(call);
     if (exprs.scope().view().isEmpty()) {
-      // A view that is being created stores this map as the list of what it uses. A function has no
-      // columns.
+      // A view that is being created stores this map, from OIDs to numbers of columns, as the list
+      // of what it uses. A function has no columns.
       binding.widths().put(function.oid(), 0);
       binding.security().onName(function);
     }

@@ -32,7 +32,10 @@ public record PartitionChoice(Table table, List<Test> tests) {
     BELOW
   }
 
-  /** Its value has no subquery, and reads no column of the table. */
+  /**
+   * One condition, which compares the partitioning column with a value. The value has no subquery,
+   * and reads no column of the table.
+   */
   public record Test(Kind kind, Scalar value) {}
 
   /** A copy with only the tests whose values satisfy the predicate. */

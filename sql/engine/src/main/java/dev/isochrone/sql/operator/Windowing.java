@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the results of window functions to all rows. It sorts the rows anew for each call, so they
- * leave in the order of the last call's window.
+ * leave in the order of the last call's window. A <b>partition</b> here is a group of rows with
+ * equal values of the window's {@code PARTITION BY}.
+ *
+ * @param results for each call, the place in the current row that gets its result
  */
 public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> results)
     implements Stage {
@@ -66,6 +69,8 @@ public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> resu
                 .forEach(owner -> run.memory().open(owner).clear());
             return endOfData();
           }
+          // Memory accounts are opened by an owner object. Each structure needs its own, so
+          // different objects serve as owners; all accounts are cleared at the end, above.
           var rows = new SpillingList(run.memory().open(result));
           var groupStarts = new SpillingList(run.memory().open(Windowing.this));
           partition =

@@ -26,12 +26,15 @@ import java.util.function.BinaryOperator;
 
 /**
  * Searches for the cheapest order of inner joins. The first input is streamed, and each further
- * {@link Part} is hashed or looked up.
+ * {@link Part} is hashed or looked up. A part is one input, or a <b>branch</b>: a table, its
+ * <b>root</b>, joined along unique keys to the tables that filter it, such as the suppliers of one
+ * country. A branch is hashed as a whole. A set of inputs is an {@code int} with one bit for each.
  *
  * <p>The search extends the beginnings of orders by one part at a time. For each number of inputs,
- * it keeps only the best beginnings. It compares them first by the penalties of {@link JoinLink}
- * and {@link JoinWidth}, and only then by {@link Costs}, so a wrong estimate can't choose a cross
- * product.
+ * it keeps only the best beginnings. It compares them first by penalties, which use no estimates of
+ * rows: {@link JoinLink} rates how a part finds its partners, and {@link JoinWidth} whether a
+ * beginning multiplies rows without need. Only then does it compare {@link Costs}, so a wrong
+ * estimate can't choose a cross product.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
@@ -46,9 +49,9 @@ final class JoinSearch {
   /**
    * Some parts in their order.
    *
-   * @param inputs the bits of all parts
-   * @param rows how many there are after each part
-   * @param isOneRow whether they certainly have at most one row
+   * @param inputs the bits of the inputs of all parts
+   * @param rows the estimated number of rows after each part
+   * @param isOneRow whether the joined parts certainly have at most one row
    * @param isAtGateway whether the rows have left their partitions
    */
   record Order(
@@ -157,6 +160,7 @@ final class JoinSearch {
   private Order extend(Order order, Part part) {
     int inputs = order.inputs() | part.inputs();
     List<Part> parts = Cursors.concat(order.parts(), List.of(part));
+    // The conditions that become testable with this part, and that no part has tested by itself.
     BitSet joining = graph.within(inputs);
     joining.andNot(graph.within(order.inputs()));
     parts.forEach(each -> joining.andNot(each.met()));

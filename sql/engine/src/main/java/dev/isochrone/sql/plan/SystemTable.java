@@ -20,7 +20,10 @@ public record SystemTable(
     Source source) {
   /** Computes rows. */
   public interface Source {
-    /** All rows, or at least those that have one of these values in a key column. */
+    /**
+     * Computes all rows if {@code keys} is empty. Otherwise it may leave out the rows that have
+     * none of these values in a key column.
+     */
     List<@Nullable Object[]> rows(Context context, Optional<Set<Object>> keys);
   }
 }

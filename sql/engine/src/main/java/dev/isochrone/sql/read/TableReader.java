@@ -47,8 +47,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A secondary index is a hidden table of <b>entries</b>, each of which names a row. A lookup
  * reads entries, gets their rows in batches, and drops each entry that is left over because its row
- * is gone or has other values. The {@link Guard} of a read says what protects it against other
- * writers.
+ * is gone or has other values. Its <b>prefixes</b> are the wanted values of the index's leading
+ * columns: {@code a IN (1, 2)} has two. A lookup is <b>covered</b> if the entries have all values
+ * that the caller reads, so that it needs no rows.
+ *
+ * <p>Three kinds of index are read differently. The table's key ({@code isKey}) has no entries. An
+ * <b>inverted</b> index finds rows by the tokens of their values. In a <b>per-copy</b> index, as
+ * multi-master tables have, each replica derives the entries from its own rows, so a lookup is a
+ * filtered scan of the table itself. In a table with a locality, each stored key begins with the
+ * name of a home, so a lookup must first choose its homes.
+ *
+ * <p>The {@link Guard} of a read says what protects it against other writers. {@code NONE} adds
+ * nothing to the isolation level. {@code PRESENCE} reads the present, and keeps the rows that it
+ * finds from being removed.
  */
 public final class TableReader {
   /** The rows that a lookup first fetches for each prefix, because its caller may stop early. */
@@ -77,7 +88,7 @@ public final class TableReader {
     return scan(table, homeRanges(table, homesOf(table).all()), guard);
   }
 
-  /** Reads all rows, for a caller that takes all of them; see {@link RowScan#isToEnd}. */
+  /** Reads all rows, for a caller that will take all of them and not stop early. */
   public Iterator<@Nullable Object[]> scanToEnd(Table table, Guard guard) {
     return scanToEnd(table, table.codec()::decode, guard);
   }
@@ -178,6 +189,8 @@ public final class TableReader {
       Lookup lookup, ScanDirection direction, int rowsExpected) {
     Table table = lookup.index().table();
     List<ScanRange> ranges = LookupRanges.of(homesOf(table).confine(lookup, Guard.NONE));
+    // The number of leading components of a stored key that precede those in the index's order,
+    // such as the home.
     int skipped =
         lookup.index().isKey()
             ? (table.locality().isPresent() ? 1 : 0)
@@ -438,6 +451,10 @@ public final class TableReader {
     return inBatches(inputs, BATCH_KEYS_MAX, 1, read);
   }
 
+  /**
+   * Reads the inputs lazily in batches. Each batch is {@code growth} times as large as the one
+   * before, up to {@code BATCH_KEYS_MAX}.
+   */
   private static <T, R> Iterator<R> inBatches(
       Iterator<T> inputs, int firstSize, int growth, Function<List<T>, Iterator<R>> read) {
     return Iterators.concat(

@@ -6,10 +6,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What an index contains. Its texts have the form of {@link Part.Check#text}.
+ * What an index contains. Its expressions and its predicate are SQL text, as {@code pg_get_expr}
+ * prints it with the search path {@code public}.
  *
  * @param included the numbers of the columns of {@code INCLUDE}
- * @param areNullsEqual whether it says {@code NULLS NOT DISTINCT}
+ * @param predicate the {@code WHERE} condition of a partial index
+ * @param areNullsEqual whether the index was declared with {@code NULLS NOT DISTINCT}
  */
 public record IndexShape(
     List<Term> keys,

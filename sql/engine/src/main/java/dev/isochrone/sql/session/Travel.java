@@ -43,6 +43,10 @@ final class Travel {
             && !query.node().isVolatile());
   }
 
+  /**
+   * Whether a scan of a transactional table goes by an index, or may decide to when it runs (it has
+   * {@code trials}).
+   */
   private static boolean isLookup(TableScan scan) {
     return scan.table().spec().attributes().isTransactional()
         && (!scan.isWhole() || !scan.trials().isEmpty());

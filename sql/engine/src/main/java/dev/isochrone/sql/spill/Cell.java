@@ -11,9 +11,11 @@ import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.Iterator;
 
 /**
- * One write to {@link PrivateRows}. Cells are ordered by key, and then from new to old.
+ * One write to {@link PrivateRows}, the sorted puts and deletions of a table that only their
+ * session sees. A key has one cell for each write, so that a read can ignore the writes after a
+ * given one. Cells are ordered by key, and then from new to old.
  *
- * @param sequence the number of the write, from 1
+ * @param sequence the number of the write in its session, from 1
  * @param document empty for a deletion
  */
 record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell> {
@@ -26,7 +28,7 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
 
   /**
    * A search position, at or before the newest cell of a key whose sequence is at most {@code
-   * mark}.
+   * mark}, the number of the last write that the reader sees.
    */
   static Cell at(Bytes key, long mark) {
     return new Cell(key, mark, Bytes.EMPTY);
@@ -70,7 +72,10 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
     };
   }
 
-  /** A copy whose key begins with its slot. */
+  /**
+   * A copy with another sequence, whose key begins with its slot, so that such cells sort by slot
+   * first.
+   */
   Cell withSlot(int partitionKeyColumns, long newSequence) {
     Slot slot = Slot.of(KeyTuple.prefix(key, partitionKeyColumns));
     return new Cell(
@@ -79,6 +84,7 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
         document);
   }
 
+  /** The write of a cell that {@code withSlot} has made, under its original key. */
   EncodedWrite withoutSlot() {
     return new EncodedWrite(key.slice(Short.BYTES, key.length()), document);
   }

@@ -48,12 +48,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction of SQL. It has three parts, which commit and roll back together:
- *
  * <ul>
- * <li>A {@code StoreTransaction} locks and writes single rows. It has limits, and knows only
- * committed definitions.
+ * <li>A {@code StoreTransaction} locks and writes single rows. It has limits on rows and bytes, and
+ * knows only committed definitions.
  * <li>A {@link Workspace} keeps what the store can't take: DDL, temporary tables, and the rows of
- * large transactions.
+ * large transactions. There, a table's writes are in an <b>overlay</b>, which reads lay over the
+ * stored rows.
  * <li>{@link PendingChecks} has the constraints that are still to be checked.
  * </ul>
  *
@@ -61,14 +61,22 @@ import org.jspecify.annotations.Nullable;
  * liftLimits} either stores the row locks, or closes tables to other writers. After that or after
  * DDL, the commit is staged.
  *
+ * <p>A transaction is <b>validated</b> if it is serializable and reads the present: its commit
+ * fails if any of its reads has changed. Writes to multi-master tables are no part of the store's
+ * transaction; they are <b>unsent</b> until the commit.
+ *
  * <p>A <b>bounded</b> transaction uses only the first part; sequences, backfills and requests of
- * gRPC use it. The package has the overview. Not thread-safe.
+ * gRPC use it. Not thread-safe.
  */
 public final class SqlTransaction implements AutoCloseable {
   /**
    * What the session's settings allow.
    *
+   * @param pushesDown whether parts of plans may run at the partitions
    * @param isLocal whether a request to another region is an error
+   * @param allowsPartialCommit whether a commit with multi-master writes may have several parts,
+   * which are not atomic together
+   * @param styles how dates and bytes are written as text
    */
   public record Reach(
       boolean pushesDown, boolean isLocal, boolean allowsPartialCommit, Styles styles) {
@@ -203,8 +211,9 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   /**
-   * The keys of the rows, in any table, that it has read with large values. Rows are read before
-   * they change, so no other write needs to look for old chunks.
+   * The keys of the rows, in any table, that it has read with large values. Such a value is stored
+   * in separate <b>chunks</b>, which a write of the row must remove. Rows are read before they
+   * change, so no other write needs to look for old chunks.
    */
   Set<Key> largeRows() {
     return largeRows;
@@ -251,8 +260,9 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   /**
-   * See {@link StoreTransaction#lockAhead}. It does nothing unless all tables have their rows and
-   * definitions in the store, and are far from the transaction's limits.
+   * Locks the keys of new rows and of their parents in one request, which saves the statement later
+   * requests. It does nothing unless all tables have their rows and definitions in the store, and
+   * are far from the transaction's limits.
    */
   public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
     long count =
@@ -300,6 +310,7 @@ public final class SqlTransaction implements AutoCloseable {
     return isBounded ? null : unsent.of(table).orElse(null);
   }
 
+  /** Notes that the transaction has written or locked rows of a table. */
   void onHeld(UsedTable.Use use) {
     use.isHeld = true;
     holdsRows = true;
@@ -321,8 +332,9 @@ public final class SqlTransaction implements AutoCloseable {
   /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
   public void closeTable(Table table) {
     if (!workspace.close(table)) {
-      // The snapshot may be older than the closing. Validating moves a serializable snapshot to the
-      // present; with READ COMMITTED the statement only notes the fact.
+      // If the table was closed only now, the snapshot may be older than the closing. Validating
+      // moves a serializable snapshot to the present; with READ COMMITTED the statement only notes
+      // the fact.
       return;
     } else if (isValidated()) {
       stored.validate();

@@ -82,6 +82,10 @@ public final class PrivateSchema {
     this.schema = hasEdits() ? similar.with(merge(start.stored())) : basis;
   }
 
+  /**
+   * Applies the edits to these tables. It also updates the links of unedited tables that refer to a
+   * renamed one, and notes their former links in {@code storedLinks}.
+   */
   private StoredTables merge(StoredTables start) {
     Map<TableName, TableName> renames =
         renames(after.values(), table -> Optional.ofNullable(before.get(table.id())));

@@ -32,19 +32,19 @@ import java.util.stream.LongStream;
 
 /**
  * The stored row that counts the reserved values of a sequence. A regional sequence has one counter
- * in each home, and each uses only the values of its own <b>stripe</b>. Nodes reserve blocks of
- * values by advancing the counter.
+ * in each home, and each uses only the values of its own <b>stripe</b>: the homes take ranges of
+ * 1,024 values in turn. Nodes reserve blocks of values by advancing the counter. A <b>step</b> is
+ * one increment of the sequence.
  *
  * <p>A failover loses the row's last writes, and could so repeat values. But inserts must not wait
  * for other regions. So the counter may run ahead of its standbys and other reachable heirs, by a
  * bounded distance:
- *
  * <ul>
  * <li>Once in each {@link SequenceDefinition#lead}, a fixed number of steps, the counter passes a
  * <b>checkpoint</b>. For that, all these regions must have received the previous checkpoint. A
  * failover thus loses at most two leads.
- * <li>The row records which {@link Setbacks}, such as failovers, it knows. A reader of the row
- * skips two leads for each further one.
+ * <li>The row records which {@link Setbacks} it knows: events that may have lost acknowledged
+ * writes, such as failovers. A reader of the row skips two leads for each further one.
  * </ul>
  *
  * <p>The skip needs no confirmation from other regions: if another failover loses it, the next
@@ -61,7 +61,9 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   /**
    * The content of the row.
    *
-   * @param setbacks the mark of the setbacks that the position has skipped
+   * @param position the counter's value, with its <b>generation</b>, which tells the last {@code
+   * RESTART} or {@code setval} from earlier ones
+   * @param setbacks a number that says which setbacks the position has already skipped
    * @param spent the steps since the last checkpoint
    * @param checkpoint the packed time of the last checkpoint; 0 before the first
    */
@@ -148,7 +150,9 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /**
-   * Draws from this counter's pool. A pool only ascends, so the values of a descending sequence are
+   * Draws from this counter's <b>pool</b>: reserved values that the counter's leader keeps in
+   * memory, and hands out in order to all nodes of its region. The pool reserves nothing itself;
+   * callers offer it values. A pool only ascends, so the values of a descending sequence are
    * inverted bitwise on their way in and out.
    *
    * @param pool the id of the pool for which {@code offer} is meant

@@ -59,7 +59,11 @@ final class Requests {
     this.counts = counts;
   }
 
-  /** Serves until the client says that it leaves. */
+  /**
+   * Serves until the client says that it leaves.
+   *
+   * @param checkValid runs before each request, and throws if the session must end
+   */
   void serve(Runnable checkValid) throws IOException {
     NotificationSender notifications = new NotificationSender(session, out, checkValid);
     session.channels().onArrival(notifications::onArrival);

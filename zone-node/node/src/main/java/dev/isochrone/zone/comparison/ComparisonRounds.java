@@ -58,7 +58,12 @@ public final class ComparisonRounds {
   private final Map<Copies, Integer> results = new ConcurrentHashMap<>();
 
   // Only tick uses these.
+  /**
+   * The next request for each partition and region that this round has yet to finish. Empty between
+   * two rounds.
+   */
   private final Deque<ComparisonQuery> todo = new ArrayDeque<>();
+  /** The differences found so far for the first partition and region of {@code todo}. */
   private final List<RowDifference> found = new ArrayList<>();
   private @Nullable CompletableFuture<Answer> running;
   private long startedNanos;
@@ -128,7 +133,8 @@ public final class ComparisonRounds {
     if (answer.outcome() instanceof Outcome.Done<ComparedRows> done) {
       found.addAll(done.value().differences());
       next = found.size() < DIFFERENCES_MAX ? done.value().next() : Bytes.EMPTY;
-      // A starved comparison keeps the previous result, unless it has already found differences.
+      // A comparison is starved if the other region has not received the latest changes. It then
+      // keeps the previous result, unless it has already found differences.
       isComplete = done.value().starved().isEmpty() || !found.isEmpty();
     }
     if (next.isEmpty()) {

@@ -74,7 +74,11 @@ public final class StoredCounts {
     return next;
   }
 
-  /** Whether a store still has rows of a purged table that may be an earlier form of this one. */
+  /**
+   * Whether a store still has rows of a purged table that may be an earlier form of this one. Each
+   * load or restore replaces a table by one with a new id, so the earlier forms have ids from
+   * {@code firstId} up to the present id. {@code add} would not count their rows.
+   */
   public boolean hasPurgedPast(PartitionStore store) {
     try (StoreSnapshot snapshot = store.snapshot()) {
       return IntStream.range(table.firstId(), table.id())
@@ -96,6 +100,10 @@ public final class StoredCounts {
     } while (page.size() == CONFLICTS_AT_ONCE);
   }
 
+  /**
+   * Counts a record under the domain of its table, or else under the domain of the row's home. The
+   * count is marked as foreign unless this node's region is in that domain.
+   */
   private void add(StoredKey key, int rows, int deletedRows, int conflicts) {
     Optional<DomainName> domain =
         table

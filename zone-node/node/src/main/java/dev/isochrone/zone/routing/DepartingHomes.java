@@ -11,8 +11,9 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
 /**
- * Recognises rows that are changing regions because of a departure or a relocation, while a
- * replica's log and the node's directory may disagree on how far that has come.
+ * Recognises rows that are changing regions because of a <b>departure</b>, in which a region leaves
+ * the cluster, or a relocation. Both go through stages, which reach a replica's log and the node's
+ * directory separately, so the two may disagree on how far it has come.
  */
 public final class DepartingHomes {
 
@@ -49,7 +50,9 @@ public final class DepartingHomes {
 
   /**
    * Whether a log and a directory disagree on the stage of a relocation, and so on the rows that
-   * the region holds.
+   * the region holds. A relocation gives the table's rule the present home version as its rule
+   * version. So the log is ahead if its rule is newer than the directory's home version, and behind
+   * if its rule is older than the directory's.
    */
   public static boolean isAtAnotherStage(
       TableSpec table, Directory directory, PartitionMetadata metadata) {

@@ -135,8 +135,10 @@ public final class LockQueue {
 
   @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
 
+  /** Completions of ended turns, which {@code wakeUp} runs outside the lock. */
   @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
 
+  /** Whether a thread is running the {@code wakeUps}. */
   @GuardedBy("this") private boolean isWaking;
 
   private final SharedMemory memory;
@@ -228,6 +230,9 @@ public final class LockQueue {
     return queues.get(key);
   }
 
+  /**
+   * The lock that a write needs: a deletion takes the stronger mode, as it also removes the key.
+   */
   private static RowLockMode modeOf(Mutation write) {
     return write.document().isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
   }
@@ -312,7 +317,8 @@ public final class LockQueue {
 
   /**
    * Removes the places that requests of the mode NONE have left; real locks stay. Such a request
-   * holds nothing, but until this call its granted place keeps it from waiting for later writers.
+   * takes no lock, and only waits for the row's writer. But until this call its granted place keeps
+   * it from waiting for later writers.
    */
   public void leave(TransactionId owner, List<StoredKey> keys) {
     keys.stream()

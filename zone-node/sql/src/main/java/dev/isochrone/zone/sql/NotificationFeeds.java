@@ -37,7 +37,9 @@ public final class NotificationFeeds implements AutoCloseable {
    */
   private static final Duration LINGER = Duration.ofSeconds(10);
 
-  // Positions in the key of a row.
+  // Positions in the key of a row. The key has a home, the sending node, the time of sending, the
+  // number of the row's part, and the count of parts. The notifications of one commit can fill
+  // several rows, which are these parts.
   private static final int NODE = 1;
   private static final int SENT = 2;
   private static final int PART = 3;
@@ -78,7 +80,11 @@ public final class NotificationFeeds implements AutoCloseable {
     return context.node().clock().offsetMax().toMillis();
   }
 
-  /** The latest time that this node's clock can have had at a commit. */
+  /**
+   * The latest time that this node's clock can have had at the commit of this row. A session gets
+   * the notification if it began to listen before that time. For a row from another node, the
+   * method adds the maximum clock offset.
+   */
   private HlcTimestamp latestTimeOf(RowChange change) {
     boolean isOwn =
         change.key().parts().get(NODE).equals(new KeyPart.Text(context.node().self().id().name()));
@@ -92,11 +98,14 @@ public final class NotificationFeeds implements AutoCloseable {
     return ((KeyPart.Int64) change.key().parts().get(position)).value();
   }
 
+  /** Follows the feed of one queue, with at most one request at a time. */
   private final class Reader {
     private final TableSpec queue;
     private final AtomicBoolean isReading = new AtomicBoolean();
+    /** The parts that have arrived of commits that still lack some, by the start of their keys. */
     private final Map<Key, SortedMap<Long, Document>> incomplete = new HashMap<>();
     private volatile FeedStart next;
+    /** Renewed while the node has listeners. Once it has expired without any, the reader ends. */
     private volatile TimeLimit needed = linger();
 
     Reader(TableSpec queue, HlcTimestamp since) {
@@ -166,6 +175,10 @@ public final class NotificationFeeds implements AutoCloseable {
       }
     }
 
+    /**
+     * Ends this reader, which may have missed notifications, and all listening sessions, so that
+     * their clients learn of the gap.
+     */
     private void onLoss() {
       listeners.onLoss();
       readers.remove(queue.id());

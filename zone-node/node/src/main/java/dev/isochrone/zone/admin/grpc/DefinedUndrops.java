@@ -25,6 +25,10 @@ public interface DefinedUndrops {
   /**
    * Brings back a table's deleted rows as of a moment, and returns notes for the user. Reads and
    * writes the rows with the caller's grants.
+   *
+   * @param isCascade whether the rows of the tables that refer to this one return too
+   * @param skipsConflicts whether to go on without the rows whose keys or unique values other rows
+   * have now
    */
   CompletableFuture<Outcome<List<String>>> undropRows(
       Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts);
@@ -33,7 +37,8 @@ public interface DefinedUndrops {
   CompletableFuture<Outcome<List<String>>> undropColumn(Caller caller, int tableId, String column);
 
   /**
-   * Moves restored rows to the homes of their parent rows. Notes and grants are as in {@link
+   * Moves the rows of a restored table with {@code home_of} to the present homes of their parent
+   * rows, which may have moved since the moment of the restore. Notes and grants are as in {@link
    * #undropRows}.
    */
   CompletableFuture<Outcome<List<String>>> gatherRows(Caller caller, int tableId);

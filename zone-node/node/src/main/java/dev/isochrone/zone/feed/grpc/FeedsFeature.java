@@ -50,7 +50,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** {@code isochrone.v1.Feeds}, and the parts of its pages between nodes. */
+/**
+ * Serves {@code isochrone.v1.Feeds}, whose consumers read a table's changes page by page. A page is
+ * merged from <b>parts</b>, each of which has the next changes of one partition. So this class also
+ * asks other nodes for their parts, and answers such requests.
+ */
 public final class FeedsFeature implements NodeFeature {
   /** Each request can hold a page in memory. */
   private static final int REQUESTS_MAX = 256;
@@ -149,8 +153,9 @@ public final class FeedsFeature implements NodeFeature {
     if (!requests.tryAcquire()) {
       throw HistoryThreads.BUSY.asException();
     }
-    // Only a consumer that reads SQL columns continues past a replacement of its table. Backups and
-    // clients of 0.3.0 read stored fields, whose meaning a rewrite can change.
+    // A truncation, load or rewrite replaces a table by a successor under the same name. Only a
+    // consumer that reads SQL columns continues past such a replacement. Backups and clients of
+    // 0.3.0 read stored fields, whose meaning a rewrite can change.
     return feeds
         .read(changes.limit(request), /* followsReplacements= */ isByColumn)
         .whenComplete((outcome, failure) -> requests.release())

@@ -20,13 +20,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends idle notices to other nodes, over one stream each. A notice that a stream can't take is
- * dropped, because the next one says more.
+ * Sends idle notices to other nodes, over one stream each. An <b>idle notice</b> is a leader's
+ * statement that its partitions have had no write between two times, which lets reads of their
+ * copies state a smaller staleness. Leaders send notices periodically, so a notice that a stream
+ * can't take is dropped: the next one supersedes it.
  *
  * <p>{@link #send} is thread-safe; everything else runs on the channels' event loop.
  */
 public final class IdleNoticeStreams {
-  /** After a stream has ended: the node is down, or of a release without this service. */
+  /**
+   * How long to wait before a stream that has ended is opened again. A stream ends if its node is
+   * down, or runs a release without this service.
+   */
   private static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
 
   private final ClusterId cluster;
@@ -78,7 +83,7 @@ public final class IdleNoticeStreams {
     private final ClientCall<IdleNotices, NotifyAnswer> call;
     private boolean hasNamedCluster;
 
-    /** Null while the stream is open. */
+    /** Null while the stream is open. Once it has ended: when a new stream may replace it. */
     private @Nullable TimeLimit pause;
 
     Outgoing(ClientCall<IdleNotices, NotifyAnswer> call) {

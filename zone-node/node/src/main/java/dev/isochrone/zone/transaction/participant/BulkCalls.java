@@ -41,11 +41,14 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
       return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(Step.Ok.OK)))
           .then(any -> serve(leader, call, deadline));
     }
+    // Rows for a table that is not hidden are a patch. If the format level allows it, their
+    // versions name that as their cause.
     boolean isPatch =
         !table.isHidden() && FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
     RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), isPatch, call.block());
     return Participant.logged(leader.write(command, deadline))
         .then(at -> {
+          // Refuses the answer if the region may have been failed over during the write.
           Checks.require(homes.checkFence(routes));
           return Step.done(new Reply.Done(at.orElseThrow()));
         });

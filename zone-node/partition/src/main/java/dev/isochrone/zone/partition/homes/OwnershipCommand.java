@@ -51,11 +51,16 @@ public sealed interface OwnershipCommand extends Command {
   }
 
   /**
-   * Appends to the outbox what departed regions wrote to these rows, for all peers. It has no
-   * effect if the partition is at another relay, or its relay does not stand where the step begins.
+   * One step of a <b>relay</b>. When a region is lost or removed, the partition <b>seals</b> it,
+   * and takes nothing more from it. The other regions may then have different parts of its last
+   * changes, so the leader goes through the stored rows, and passes that region's versions on.
    *
-   * @param seals the number of the relay: how many departed regions are sealed, that is, lost or
-   * removed. Each new seal begins the relay again
+   * <p>The step appends to the outbox what departed regions wrote to its rows, for all peers. It
+   * has no effect if the partition is at another relay, or its relay does not stand where the step
+   * begins.
+   *
+   * @param seals the number of the relay: how many departed regions are sealed. Each new seal
+   * begins the relay again
    */
   record Relay(int seals, RowStep step) implements OwnershipCommand {
 
@@ -74,8 +79,9 @@ public sealed interface OwnershipCommand extends Command {
   }
 
   /**
-   * From here on the partition keeps undecided conflict records, which servers of the first release
-   * can't read.
+   * Prepares the partition for the loss of a region. From here on it keeps <b>undecided</b>
+   * conflict records: replaced versions of other regions, until these regions have decided whether
+   * they are lost writes. Servers of the first release can't read such records.
    */
   record KeepUndecided() implements OwnershipCommand {
 

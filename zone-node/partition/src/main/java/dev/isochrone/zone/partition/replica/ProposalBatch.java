@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands that the leader proposes as one log entry, with their encoded bytes and the futures
  * of their callers.
+ *
+ * <p>Several partitions can share a log. A <b>joint write</b> commits a transaction in several of
+ * them with one entry, which each of them applies in turn. The leader checks its conditions before
+ * it proposes the entry. If a check no longer holds when the entry is appended, the entry becomes
+ * <b>void</b>, and has no effect.
  */
 final class ProposalBatch implements Proposal {
   private final List<Pending> pending;
@@ -30,6 +35,7 @@ final class ProposalBatch implements Proposal {
   /** The partitions of its joint writes. A batch has only such commands, or none. */
   private final Set<Integer> sharers = new TreeSet<>();
 
+  /** How many partitions have applied the entry. */
   private int appliedCount;
   private boolean isVoid;
   private volatile boolean isVisible;
@@ -80,6 +86,7 @@ final class ProposalBatch implements Proposal {
     return batch;
   }
 
+  /** Whether several partitions apply the entry, so that apply must decode the logged bytes. */
   boolean isShared() {
     return isShared || isJoint();
   }
@@ -102,7 +109,10 @@ final class ProposalBatch implements Proposal {
     isVoid = true;
   }
 
-  /** Notes that a partition begins to apply its joint writes. */
+  /**
+   * Notes that a partition begins to apply the batch's joint writes. From then on, reads wait at
+   * the partitions that have yet to apply them, so that no read sees only a part of a transaction.
+   */
   void setVisible() {
     isVisible = !isVoid;
   }
@@ -116,13 +126,16 @@ final class ProposalBatch implements Proposal {
     return entry;
   }
 
-  /** Encrypts the entry if there is a primary key. Called once, before the batch is proposed. */
+  /**
+   * Encrypts the entry with the keyring's key for new bytes, if it has one. Called once, before the
+   * batch is proposed.
+   */
   ProposalBatch encrypt(Keyring keys) {
     keys.primary().ifPresent(key -> entry = LogEntryCodec.encrypt(entry, key));
     return this;
   }
 
-  /** See {@link LogEntry#isAnnounced()}. */
+  /** Whether peers receive this entry's closed timestamp; see {@link LogEntry#isAnnounced()}. */
   boolean isAnnounced() {
     return LogEntry.isAnnounced(commands);
   }

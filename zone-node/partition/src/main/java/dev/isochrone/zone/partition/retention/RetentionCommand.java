@@ -41,8 +41,8 @@ public sealed interface RetentionCommand extends Command {
     }
 
     /**
-     * Returns a copy without the rows that the partition has given to a child. These must not
-     * change, because the child copies them as they were.
+     * Returns a copy without the rows that the partition has given to a child in a split. These
+     * must not change, because the child copies them as they were.
      */
     Remove within(PartitionIdentity partition) {
       return new Remove(
@@ -113,7 +113,9 @@ public sealed interface RetentionCommand extends Command {
 
   /**
    * Makes dropped tables immutable: from here on, not even other regions, splits and merges change
-   * their rows. It is the first step of {@link TableClearer}.
+   * their rows. It is the first step of {@link TableClearer}. The leader can then sum up each
+   * table's part of the partition's <b>digest</b>, a checksum over all rows, which {@code Clear}
+   * needs.
    */
   record Detach(List<Integer> tables) implements RetentionCommand {
     private static final CommandKind KIND =
@@ -143,8 +145,9 @@ public sealed interface RetentionCommand extends Command {
    * Removes all rows and conflict records of detached tables.
    *
    * @param digests each table's part of the partition's digest, by table id
-   * @param partitions the value of {@code SplitProgress.partitions} when the digests were summed. A
-   * split since then has taken rows away, so the command then has no effect
+   * @param partitions the value of {@code SplitProgress.partitions}, the region's number of
+   * partition ids after this partition's last split or merge, when the digests were summed. A split
+   * since then has taken rows away, so the command then has no effect
    */
   record Clear(Map<Integer, Digest> digests, int partitions) implements RetentionCommand {
     private static final CommandKind KIND = new CommandKind(122, "clear_tables", Clear::read);

@@ -6,10 +6,12 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKeyRange;
 
 /**
- * A range that a transaction has read. While it is locked, no row in it is written. A range whose
- * bounds have no slot ({@code isByTuple}) is locked in all slots of the partition.
+ * A range that a transaction has read. While it is locked, no row in it is written. Stored keys
+ * begin with their slot, but a range in the order of primary keys ({@code isByTuple}) has bounds
+ * without one, and is locked in all slots of the partition.
  *
- * @param homeVersion the home version of the directory in which the range was read
+ * @param homeVersion the home version of the directory in which the range was read. The partition
+ * refuses the lock if it has frozen a later version
  */
 public record LockedRange(StoredKeyRange keys, int homeVersion) {
   ByteWriter write(ByteWriter out) {

@@ -99,6 +99,7 @@ final class PageRows implements Partition {
   private Digest digest = Digest.ZERO;
   /** The latest time of the versions and deletions that the page depends on. */
   private HlcTimestamp since;
+  /** Whether the page has made its first step, which it does even if its time is over. */
   private boolean hasBegun;
   private long examined;
   private long rowsRead;
@@ -216,7 +217,10 @@ final class PageRows implements Partition {
     }
   }
 
-  /** Verifies a version. Null for a tombstone, and for the row of an erased subject. */
+  /**
+   * Verifies a version, and returns its document, which is decrypted if it is <b>sealed</b> with
+   * the key of a subject. Null for a tombstone, and for the row of an erased subject.
+   */
   private @Nullable RowBytes open(KeyedRow version) {
     StoredKey key = version.key();
     StoredRow row = version.row();
@@ -251,7 +255,12 @@ final class PageRows implements Partition {
     }
   }
 
-  /** Ends the page at the last row that the fragment has used, and puts the unread keys back. */
+  /**
+   * Ends the page at the last row that the fragment has used, and puts the unread keys back. The
+   * page says how many rows of the last batch the fragment has not reached ({@code unread}), and
+   * how many join results of its last row it has returned if it stopped among them ({@code
+   * unfinished}).
+   */
   Reply.Computed reply(Fragment.Page page) {
     if (cursor != null) {
       boolean endsInBatch = page.unread() > 0 || page.unfinished() > 0;

@@ -41,6 +41,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * part, the controllers change the directory, and the caller waits until the nodes know the change
  * and its fence has ended. The change names its <b>basis</b>, a digest of the tables for which it
  * was planned, and fails if they have changed.
+ *
+ * <p>The fence stops writers that still use a table's old definition. So it leaves out new tables,
+ * tables without rows, and <b>closed</b> tables, whose partitions already keep all writers out. A
+ * <b>held</b> table is closed in this way until the next freeze.
  */
 record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   private static final String WITHOUT_CONTROLLERS =
@@ -54,7 +58,13 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
    */
   static final Duration PROBE_MAX = Duration.ofSeconds(10);
 
-  /** See {@link DirectoryChanges#changeHeld}; {@code heldAt} is empty if no table is held. */
+  /**
+   * Changes tables in the three steps. If tables are held, the change fails with {@code
+   * CONDITION_FAILED} unless the directory still has the home version of these holds.
+   *
+   * @param held the ids of the held tables
+   * @param heldAt the home version of the holds; empty if no table is held
+   */
   void change(TableChange change, Set<Integer> held, OptionalInt heldAt, Waiter waiter) {
     probe(change, held, waiter);
     ChangeTablesRequest.Builder request =
@@ -64,7 +74,8 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
     Waiter toEnd = waiter.uncancellable();
     Outcome<ChangeTablesAnswer> answer =
         insist(DefinitionsGrpc.getChangeMethod(), request.build(), toEnd);
-    // After a refusal of holds, the next attempt closes their tables, and so gets the directory.
+    // A change with held tables skips the wait in onBasis. If it is refused, its next attempt
+    // closes these tables, and gets the newer directory that way.
     awaitObeyed(
         change,
         SqlErrors.valueOf(held.isEmpty() ? onBasis(change.basis(), toEnd, answer) : answer),
@@ -135,6 +146,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
         .toList();
   }
 
+  /**
+   * Waits for the fence of this home version in these tables. Empty once the fence has ended;
+   * otherwise the last refusal.
+   */
   private Optional<Refusal> awaitFence(
       List<Integer> tableIds, int homeVersion, TimeLimit limit, Waiter waiter) {
     CheckFenceRequest request =

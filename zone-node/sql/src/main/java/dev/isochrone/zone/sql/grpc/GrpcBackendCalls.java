@@ -25,7 +25,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** Both ends of the calls by which nodes list and signal each other's backends. */
+/**
+ * Both ends of the calls by which nodes list and signal each other's <b>backends</b>, which is
+ * PostgreSQL's word for the sessions and transactions in {@code pg_stat_activity}. A signal cancels
+ * a statement or terminates a session. A call to this node itself uses no network.
+ */
 record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendCalls {
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
 

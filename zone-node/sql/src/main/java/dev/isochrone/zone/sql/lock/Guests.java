@@ -10,8 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The <b>guests</b> of each table, as far as this node knows: the nodes that use the table from
- * outside its home regions. A guest may hold weak locks that no other node knows, so a request for
- * a strong lock must ask it. Thread-safe.
+ * outside its home regions. Thread-safe.
+ *
+ * <p>Ordinary reads and writes take <b>weak</b> table locks, which don't conflict with each other,
+ * and which only their own node knows. A <b>strong</b> lock, as for DDL, can conflict with them, so
+ * a request for one must ask the table's guests too.
  */
 final class Guests {
   private final Map<NodeId, Set<LockName>> tables = new ConcurrentHashMap<>();

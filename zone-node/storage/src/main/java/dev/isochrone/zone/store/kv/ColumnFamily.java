@@ -16,12 +16,19 @@ import java.util.Optional;
 public enum ColumnFamily {
   ROWS(1),
   OUTBOX(2),
+  /** How far the changes of each partition of another region have been applied. */
   CURSORS(3),
+  /** How far each other region has received the outbox. */
   PEERS(4),
+  /** For each table, how its rows are routed and its writes merged. */
   RULES(5),
+  /** The numbers of live rows, by table and origin. */
   COUNTS(6),
+  /** The rest of the partition's metadata. */
   META(7),
+  /** Client sessions, which remember the answers to their writes. */
   REQUESTS(8),
+  /** The records of transactions that commit in two phases. */
   LOCKS(9),
   CONFLICTS(11),
   /**

@@ -42,13 +42,18 @@ public record PartitionMetadata(
     return identity.isPresent() && parts.departures().contains(identity.get().self().origin());
   }
 
-  /** See {@link ActiveRule#isCleared}. */
+  /**
+   * Whether this is a dropped table whose rows and conflict records are gone from the partition.
+   */
   public boolean isCleared(int tableId) {
     ActiveRule rule = ActiveRules.find(parts.rules(), tableId);
     return rule != null && rule.isCleared();
   }
 
-  /** Whether the log has all tables, departures and home versions that another log has. */
+  /**
+   * Whether this partition's log has all tables, departures and home versions that another
+   * partition's log has. A partition must know these before it absorbs the other one in a merge.
+   */
   public boolean knowsDirectoryOf(PartitionMetadata other) {
     return parts.freeze().homeVersion() >= other.parts.freeze().homeVersion()
         && other.parts.departures().byOrigin().values().stream()
@@ -81,8 +86,10 @@ public record PartitionMetadata(
         new Time(HlcTimestamp.MIN, HlcTimestamp.MIN, OutboxWatermark.NOTHING);
 
     /**
-     * No local version with a time at or below this one will be created. It is {@code closed}, or
-     * the tick before the oldest prepared transaction, whose entry is always announced.
+     * The resolved timestamp: no local version with a time at or below it will be created. Without
+     * a prepared transaction it is {@code closed}. A prepared transaction holds it at the tick
+     * before the oldest such transaction. The log entry that prepares one always updates {@code
+     * announced}, so the method takes that case from there.
      */
     public HlcTimestamp resolved() {
       return announced.closed().isAfter(announced.resolved()) ? announced.resolved() : closed;
@@ -111,10 +118,12 @@ public record PartitionMetadata(
    *
    * @param cursors progress of each remote partition that sends changes
    * @param peers progress of each region that receives the outbox
-   * @param rules routing rules by table id: see {@link ActiveRules}
+   * @param rules by table id, how the table's rows are routed and its writes merged. Apply can't
+   * read the directory, so these rules come through the log
    * @param rowCounts number of live rows
    * @param departures regions that leave or have left
-   * @param forgotten deletions that were removed from {@code vector} tables
+   * @param forgotten covers the deletions that were removed from {@code vector} tables, which keep
+   * siblings, so that a new write of such a row still replaces the deletion in other regions
    * @param freeze the last freeze of homes in this log
    * @param split what the partition keeps about splits
    */
