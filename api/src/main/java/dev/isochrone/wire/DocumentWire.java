@@ -21,9 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Converts documents to and from protobuf. The client and the servers send them packed; other gRPC
- * tools may send typed fields. Every document that is read can be encoded by {@link DocumentCodec}
- * within its limits.
+ * Converts documents to and from protobuf. The client and the servers send them <b>packed</b>, as
+ * the bytes of {@link DocumentCodec}; other gRPC tools may send typed fields. Every document that
+ * is read can be encoded by {@link DocumentCodec} within its limits.
  */
 public final class DocumentWire {
   /** More than the longest decimal that fits into a document, with all zeros written out. */

@@ -49,6 +49,7 @@ final class CutSurvey {
   CutSurvey(FailoverSurvey survey) {
     this.survey = survey;
     this.failed = survey.failed().region();
+    // The cut without its time. It has the home version that the failover will get.
     Cut begun = Cut.begin(failed, Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1));
     for (FailoverPlan.TableHeir table : survey.plan().tables()) {
       Optional<TableSpec> spec =
@@ -88,6 +89,9 @@ final class CutSurvey {
         .reduce(HlcTimestamp.MAX, HlcTimestamp::min);
   }
 
+  /**
+   * How far a replica of an heir has received the changes of each partition of the failed region.
+   */
   private Stream<ReplicaStatus.Arrived> arrived(FailoverSurvey.Source source) {
     return source.replica().arrived().stream()
         .filter(from -> from.origin().origin().equals(survey.failed().origin()));
@@ -134,8 +138,8 @@ final class CutSurvey {
   }
 
   /**
-   * Adds up the writes that the heirs lack and those that they revert. Commits over regions that
-   * the heirs complete are not lost, and are left out.
+   * Adds up the writes that the heirs lack and those that they revert. A commit that spans several
+   * regions is left out if an heir completes it, because its writes are then not lost.
    */
   Losses losses(
       Collection<UnreceivedWrites> unreceived, Map<RevertedQuery, RevertedWrites> reverted) {
@@ -164,8 +168,9 @@ final class CutSurvey {
 
   /** The lost commits. */
   final class Losses {
-    /** Whether the leader of every partition of the heirs has counted completely. */
+    /** The writes that the heirs lack or revert, by commit and table. */
     private final List<CommitWrites> lost;
+    /** Whether the leader of every partition of the heirs has counted completely. */
     private final boolean haveHeirsCounted;
 
     private Losses(List<CommitWrites> lost, boolean haveHeirsCounted) {

@@ -43,8 +43,9 @@ public final class Monitoring {
   }
 
   /**
-   * Like {@link IsochroneClient#status}, but it lists only the slowest origin of each region and
-   * those that withhold a freeze, and counts only the rows of these tables.
+   * Like {@link IsochroneClient#status}, but smaller. Of the partitions in other regions from which
+   * a replica receives changes, it lists only the slowest of each region, and those that withhold
+   * their freeze because they may have older disks. It counts only the rows of these tables.
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> briefStatus(Collection<TableSpec> counted) {
     return client.status(

@@ -4,9 +4,19 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.ChangeBatch;
 
-/** An action that {@link LinkReceiver} asks its driver to perform, in the given order. */
+/**
+ * An action that {@link LinkReceiver} asks its driver to perform, in the given order. The receiver
+ * is the state machine at the receiving end of a link's stream. It gets batches of another region's
+ * outbox, has them logged here, and acknowledges them. A {@code sequence} is a position in that
+ * outbox, and {@code session} is the number with which the sender has opened the stream.
+ */
 public sealed interface ReceiverAction {
-  /** Accept the stream and tell the sender where to continue. */
+  /**
+   * Accept the stream and tell the sender where to continue.
+   *
+   * @param credits how many batches may be unacknowledged at once
+   * @param featureLevel the highest level of the protocol that both sides support
+   */
   record Welcome(long session, Inbox.Applied applied, int credits, int featureLevel)
       implements ReceiverAction {}
 

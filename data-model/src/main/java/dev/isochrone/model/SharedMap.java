@@ -19,16 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable sorted map whose versions share what they have in common. It keeps its entries in
- * chunks, and a change copies one chunk and the list of chunks. So {@link Delta} compares two
- * versions, and {@link Summary} follows them, without a look at most values. That suits up to about
- * 100,000 entries. Thread-safe.
+ * chunks, and a change copies one chunk and the list of chunks. That suits up to about 100,000
+ * entries. Thread-safe.
+ *
+ * <p>Two versions have most chunks in common, so {@link Delta} finds their differences without a
+ * look at most values. A {@link Summary}, such as a sum or an index of all values, uses these
+ * differences to derive its result for one version from that for another.
  */
 @SuppressWarnings("JdkObsolete") // Released records have components of the type SortedMap.
 public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, V>
     implements SortedMap<K, V> {
   private static final int CHUNK_MAX = 64;
 
-  // The chunks, none of them empty.
+  // The keys in ascending chunks, none of them empty. The values are in chunks of the same lengths.
   private final List<List<K>> keys;
   private final Values<V> values;
 
@@ -62,6 +65,10 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
     return containsKey(key) ? edit(key, List.of(), List.of()) : this;
   }
 
+  /**
+   * Removes the key's entry, if there is one, and inserts the new entries, one or none, in its
+   * place.
+   */
   private SharedMap<K, V> edit(K key, List<K> newKeys, List<V> newValues) {
     int chunk = chunkOf(key);
     int found = Collections.binarySearch(keys.get(chunk), key);
@@ -205,6 +212,7 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
   /** The values of one version, with their summaries. */
   static final class Values<V> extends AbstractList<V> {
     final List<List<V>> chunks;
+    /** The result of each summary that was computed for this version. */
     final Map<Summary<V, ?>, Summary.Known<V, ?>> summaries = new ConcurrentHashMap<>();
 
     /**

@@ -4,7 +4,10 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import dev.isochrone.model.key.StoredKey;
 
-/** A row whose copy in another region is not what that region has received. */
+/**
+ * A row whose copy in another region differs from the row in its home, although no change that is
+ * still on its way explains that.
+ */
 public record RowDifference(StoredKey key, Kind kind) {
   /** What is wrong with the copy. */
   public enum Kind {

@@ -18,8 +18,11 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the heirs of a failover. A region's <b>standby</b> is the heir that its failover would
- * choose by default; each table can have another one. While a region changes its {@link
- * StandbyChoice}, it has both a present and a next standby. Pure.
+ * choose by default; each table can have another one. Pure.
+ *
+ * <p>A region's {@link StandbyChoice} names the regions that it <b>avoids</b> as heirs, because
+ * they are away or behind. While the region changes that choice, it has both a present and a next
+ * standby, and its commits need both.
  */
 public record Standbys(Directory directory) {
   /**
@@ -140,6 +143,10 @@ public record Standbys(Directory directory) {
     return directory.overrides().versions().standbysOf(region);
   }
 
+  /**
+   * Whether the heir began without the cluster's rows, and later than the region. Origins rise, so
+   * a greater one has joined later.
+   */
   private boolean joinedAfter(Region heir, Region region) {
     return directory.joinedLater().contains(heir) && origin(heir).compareTo(origin(region)) > 0;
   }

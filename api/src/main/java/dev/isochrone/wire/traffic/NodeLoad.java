@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a controller learns about the requests that a node served in the last seconds. It has no
- * keys.
+ * What a controller learns about the requests that a node served in the last seconds. It contains
+ * no keys of rows.
  *
  * @param partitions those that had requests
  * @param ledLogs the logs that the node leads

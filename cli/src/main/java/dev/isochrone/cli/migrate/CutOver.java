@@ -22,9 +22,14 @@ import java.util.concurrent.TimeUnit;
  * beforehand, so that the pause is short.
  */
 final class CutOver {
+  /** How {@code Source.writers} describes any prepared transaction, which has no process. */
   static final String PREPARED_WRITER = "a prepared transaction";
 
+  /** The pause may begin once a catch-up takes less than this. */
   private static final Duration SHORT_ROUND = Duration.ofSeconds(1);
+  /**
+   * The pause may also begin if catch-ups take less than this, and have stopped getting shorter.
+   */
   private static final Duration ROUND_MAX = Duration.ofSeconds(4);
   private static final Duration WRITER_WAIT_MAX = Duration.ofSeconds(4);
   private static final Duration TARGET_SILENCE_MAX = Duration.ofSeconds(15);

@@ -85,6 +85,7 @@ final class Follower {
 
   /** Applies exactly the transactions that committed before this position. */
   void applyUntil(long goal) throws SQLException, InputException, InterruptedException {
+    // Tables are copied in the order of the list. The changes of the others are skipped.
     Set<PublishedTable> copied = Set.copyOf(tables.subList(0, target.checkpoint().copiedTables()));
     // Between transactions, the last received position is that of a commit or a keepalive.
     while (current
@@ -115,6 +116,7 @@ final class Follower {
       readUntil = Optional.of(begin.commitTime());
       appliedUntil = appliedUntil.or(() -> readUntil);
     } else if (message instanceof PgOutput.Change change && copied.contains(change.table())) {
+      // The batch counts how many copies of each whole row a table gains or loses.
       change.before().ifPresent(row -> batch.add(change.table(), row, -1));
       change.after().ifPresent(row -> batch.add(change.table(), row, 1));
       progress.onChange();

@@ -29,7 +29,10 @@ final class PgOutput {
   /** The position is where the commit record ends. */
   record Commit(long position) implements Message {}
 
-  /** An insert, update or delete, with whole rows. */
+  /**
+   * An insert, update or delete, with whole rows. A row is a list of its values as text. An insert
+   * has no {@code before}, and a delete has no {@code after}.
+   */
   record Change(
       PublishedTable table,
       Optional<List<@Nullable String>> before,
@@ -106,6 +109,8 @@ final class PgOutput {
     if (kind == 'I') {
       return new Change(table, Optional.empty(), Optional.of(first.values()));
     }
+    // An update that keeps its key may come without an old row. Its first row is then the new one,
+    // which also supplies the key.
     Optional<Tuple> after =
         kind == 'D'
             ? Optional.empty()

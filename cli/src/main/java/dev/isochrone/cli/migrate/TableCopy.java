@@ -43,6 +43,7 @@ record TableCopy(Source source, Target target, Progress progress) {
         throws SQLException, InputException, InterruptedException {
       if (hasFailed) {
         return;
+      // A table with a single chunk needs no second way.
       } else if (isLast && copy == null) {
         writeOnce(table, chunk);
         return;
@@ -51,6 +52,7 @@ record TableCopy(Source source, Target target, Progress progress) {
         copy = copy == null ? target.copyInto(table) : copy;
         send(copy, chunk, isLast);
       } catch (SQLException e) {
+        // Then run copies the table again by chunks, where a lasting cause gets reported.
         hasFailed = true; // If the cause lasts, the first chunk reports it.
       }
     }
@@ -100,6 +102,8 @@ record TableCopy(Source source, Target target, Progress progress) {
       }
       sink.write(chunk, line == null);
       rows += chunk.size();
+      // Gives up for now if a statement such as TRUNCATE waits for this table at the source,
+      // because all other statements on the table would wait behind it.
       if (line != null) {
         source.giveWay(table);
       }
@@ -163,6 +167,10 @@ record TableCopy(Source source, Target target, Progress progress) {
     return outcome == Target.Outcome.COMMITTED;
   }
 
+  /**
+   * Pauses before another attempt. Throws if the source's replication slot is gone, or if a
+   * statement at the source waits to have the table for itself.
+   */
   private void awaitRetry(PublishedTable table, SQLException failure)
       throws SQLException, InputException, InterruptedException {
     progress.awaitRetry(failure);

@@ -38,6 +38,7 @@ final class SubjectListCommand extends ClientCommand {
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
     SortedMap<NodeId, Outcome<List<Status>>> answers = new SubjectAdmin(client).list("");
+    // If no node has answered, throw the first refusal.
     if (answers.values().stream().noneMatch(answer -> answer instanceof Outcome.Done<?>)) {
       var _ = answers.values().iterator().next().orThrow();
     }

@@ -21,8 +21,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A requested table definition before it is compared with the cluster.
+ * A table definition that the user has requested, before it is compared with the cluster.
  *
+ * @param part the definition as a YAML file or the command's options give it
  * @param source prefix of error messages that names the file; empty for the command line
  */
 record TableRequest(TableName name, TablePart part, String source) {

@@ -32,7 +32,10 @@ final class MemberChanges {
   private final Executor executor;
   private volatile @Nullable Newest newest;
 
-  /** The last converted configuration, because each confirmation round needs it. */
+  /**
+   * The last configuration that was converted from Ratis' form. It is cached because each round
+   * that confirms the leadership needs the members.
+   */
   private record Newest(RaftConfiguration configuration, Membership members) {}
 
   /**

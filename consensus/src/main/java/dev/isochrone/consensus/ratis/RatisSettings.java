@@ -66,6 +66,7 @@ final class RatisSettings {
   private static void directories(RaftProperties properties, RatisConfig config) {
     // Both default to directories below the temporary directory.
     File root = config.directory().toFile();
+    // The server is built with a directory that has no groups. groupsIn sets the real one later.
     RaftServerConfigKeys.setStorageDir(properties, List.of(new File(root, "none")));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, new File(root, "removed"));
     // A node with a full disk must start, because only its deletions can free the disk.

@@ -32,7 +32,10 @@ public record ScanRange(Optional<Key> prefix, Optional<Key> from, Optional<Key> 
         && to.map(bound -> tuple.compareTo(KeyTuple.encode(bound)) < 0).orElse(true);
   }
 
-  /** The keys of this range in all slots of a table, ordered by tuple. */
+  /**
+   * This range as stored keys without a slot. They are ordered by <b>tuple</b>, the encoded primary
+   * key, so one range serves for all slots of the table.
+   */
   public StoredKeyRange byTuple(int tableId) {
     StoredKeyRange keys =
         startingWith(tableId, prefix).atOrAbove(startingWith(tableId, from).from());

@@ -18,11 +18,12 @@ import java.util.Optional;
  *
  * @param level the consistency; empty for the table's default
  * @param resume the token of the last page received, to continue the same scan
- * @param domain in a table with residency by home, the domain whose rows to read
- * @param order empty for the order of stored keys
+ * @param domain in a table whose rows are in different residency domains by their homes, the domain
+ * whose rows to read
+ * @param order empty for the order of stored keys, which is by slot first
  * @param hasChunks whether the chunks of large values count as rows, as backups need
  * @param filter lets replicas leave out rows that a lookup of SQL does not need; empty for none.
- *     Only servers send it
+ * Only servers send it
  */
 public record ScanRequest(
     RequestHeader header,
@@ -36,7 +37,12 @@ public record ScanRequest(
     boolean hasChunks,
     Bytes filter) {
 
-  /** The order of the primary key. */
+  /**
+   * Asks for the order of the primary key. Each partition has rows from all over that order, so the
+   * serving node reads pages of all partitions, and merges them.
+   *
+   * @param part present only in that node's requests to the single partitions
+   */
   public record Order(ScanDirection direction, Optional<Part> part) {
     public Order(ScanDirection direction) {
       this(direction, Optional.empty());

@@ -29,7 +29,8 @@ public record LeasePolicy(int version, Settings settings, boolean isInForce) {
     private static final Duration AUTOMATIC_MAX = Duration.ofDays(1);
 
     /**
-     * The shortest lease that outlasts an election of the controllers, and the shortest silence.
+     * The settings for automatic failover: the shortest lease that outlasts an election of the
+     * controllers, and the shortest silence that is allowed for it, two leases.
      */
     public static final Settings AUTOMATIC =
         new Settings(Duration.ofSeconds(8), Duration.ofSeconds(16));

@@ -16,14 +16,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The mutable state of one layout computation: which node holds which replicas so far. Not
- * thread-safe.
+ * The mutable state of one computation of a region's <b>layout</b>, which says which nodes hold the
+ * replicas of each partition. Each node has a <b>quota</b>, the number of replicas that it should
+ * hold by its zone and weight. A consistent-hash ring gives each partition an order in which it
+ * prefers the nodes. Not thread-safe.
  */
 final class LayoutBuilder {
   /** Prefix of the partitions' names on the ring. No node name can contain a slash. */
   private static final String PARTITION = "partition/";
 
   private final SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
+  /** How many replicas each node has got so far. */
   private final Map<NodeId, Integer> loads = new HashMap<>();
   private final List<SortedSet<NodeId>> replicas = new ArrayList<>();
 

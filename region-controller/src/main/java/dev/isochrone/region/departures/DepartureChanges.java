@@ -52,6 +52,8 @@ record DepartureChanges(GlobalDirectoryState state) {
     Region region = departure.region();
     Optional<Region> earlierHeir = state.departures().preferredHeir(region);
     if (state.departures().hasReached(region, departure.stage())) {
+      // The request is a repetition. It succeeds, unless it names another heir for a pending
+      // departure.
       return state.departures().isRemoved(region)
               || begin.heir().isEmpty()
               || begin.heir().equals(earlierHeir)
@@ -74,6 +76,8 @@ record DepartureChanges(GlobalDirectoryState state) {
                   next.departures =
                       state.departures().with(departure, begin.heir().or(() -> earlierHeir));
                   next.homes = homesWithout(departure);
+                  // Staged commits may have lost rows with the region, so they roll back or apply
+                  // their patches again.
                   CommitChanges.interruptAll(next);
                   LostDomains.removeFrom(next);
                   if (state.openRelocation().isPresent()) {
@@ -153,7 +157,10 @@ record DepartureChanges(GlobalDirectoryState state) {
                     + " still revert its last transactions; see 'isochrone status'"));
   }
 
-  /** The same version with a plan of copies that names the learners of the pending departures. */
+  /**
+   * The same version of the state, with a plan of copies that names the learners of the pending
+   * departures. That plan says which regions store the rows of each table and home.
+   */
   private GlobalDirectoryState withLearners() {
     CopyPlan plan = CopyPlan.duringDepartures(state.directory(), state.departures()::preferredHeir);
     return state.with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ false));
@@ -222,6 +229,10 @@ record DepartureChanges(GlobalDirectoryState state) {
         .isPresent();
   }
 
+  /**
+   * Refuses the departure of a region with rows if another operation forbids it, or a table has no
+   * heir.
+   */
   private Optional<Refusal> checkRows(Region region) {
     Optional<Refusal> overlap = Operation.REMOVE.check(state);
     if (overlap.isPresent()) {

@@ -3,7 +3,13 @@ package dev.isochrone.region.directory;
 import java.util.Optional;
 
 /**
- * A staged commit that has not ended. Its tables name it in their {@code LoadState}.
+ * The directory's record of a staged commit that has not ended. Its tables name it in their {@code
+ * LoadState}.
+ *
+ * <p>The gateway first changes the commit's set of tables in numbered steps, and uploads rows. If
+ * the commit has patches, the directory then <b>decides</b> it, and the gateway applies the patches
+ * to their tables. The commit is <b>sealed</b> once they are written, and its <b>publication</b>
+ * makes all of it visible at one moment.
  *
  * @param step the number of the gateway's last change to its set of tables. After the decision, it
  * rises whenever the patches must be applied again

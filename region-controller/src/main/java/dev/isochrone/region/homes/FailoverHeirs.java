@@ -76,6 +76,7 @@ public final class FailoverHeirs {
    */
   public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {
     Directory directory = state.directory();
+    // No failover is needed if it has happened, and none can be demanded if it would be refused.
     if (state.homes().isFailedOver(region)
         || new HomeChecks(state, directory).checkFailover(region, Optional.empty()).isPresent()) {
       return Optional.empty();

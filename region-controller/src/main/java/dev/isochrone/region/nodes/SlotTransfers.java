@@ -10,12 +10,13 @@ import java.util.Optional;
 /**
  * The stages that splits and merges have in common. In both, a <b>giver</b> passes slots to a
  * <b>taker</b>: in a split the parent gives to the child, and in a merge the child gives back.
- * First the rows are copied, while the giver still serves them. Then the layout changes, and the
- * rows pause for a short hand-over.
+ * First the rows are copied, while the giver still serves them. Then the <b>layout</b>, the
+ * region's list of partitions with their slots and nodes, changes, and the rows pause for a short
+ * hand-over. Pure functions, with the same result on each controller.
  *
- * <p>Meanwhile the logs of both partitions have moves that change no members. These keep other
- * moves away, and the end of such a move reports the end of a stage. Pure functions, with the same
- * result on each member.
+ * <p>A {@code Move} normally changes the nodes that store a Raft log, and a log has at most one.
+ * During a transfer, the logs of both partitions have moves that change no nodes. These keep other
+ * moves away, and the end of such a move reports the end of a stage.
  *
  * <pre>
  *   stage       layout      ended by
@@ -56,6 +57,7 @@ final class SlotTransfers {
   static void handOver(RegionDraft next, long version, Move.Transfer transfer) {
     PartitionEntry parent = parent(next, transfer);
     Move inPlace = new Move(version, parent.replicas(), parent.replicas());
+    // A forked child begins in its parent's log. Any other child has a log with its own number.
     int childLog = transfer.isFork() ? parent.log() : Math.max(transfer.giver(), transfer.taker());
     for (int log : List.of(parent.log(), childLog)) {
       Move move = next.moves.getOrDefault(log, inPlace);

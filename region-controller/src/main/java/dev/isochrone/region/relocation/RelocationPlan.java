@@ -33,17 +33,18 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What the order of a relocation changes: the home and holders of each scope of its tables, before
- * and after. A <b>scope</b> is a set of rows with one home: a key, a value of the home column, or
- * all rows that the rule gives to one region. The plan compares the present directory with the one
- * from {@link NextPlacement}. Pure.
+ * What an operator's request for a relocation, its <b>order</b>, changes: the home and holders of
+ * each scope of its tables, before and after. A <b>scope</b> is a set of rows with one home: a key,
+ * a value of the home column, or all rows that the table's home rule gives to one region. The
+ * directory knows a scope by a hash, its <b>token</b>. The plan compares the present directory with
+ * the one from {@link NextPlacement}. Pure.
  *
  * @param after the state in which the order is in force
  */
 record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
   /**
-   * The place of some rows. They have no home in a multi-master table, and no holders while the
-   * rule lacks them.
+   * The place of some rows. They have no home in a multi-master table. They have neither a home nor
+   * holders if the home rule does not cover them, like a value that only the new rule names.
    */
   record Place(Optional<Region> home, SortedSet<Region> holders) {}
 
@@ -72,9 +73,9 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
   }
 
   /**
-   * The same version without the dropped tables that are kept as the past of the order's tables, if
-   * the order changes a domain or lets rows leave one. They are not relocated, so their rows would
-   * stay behind.
+   * If the order changes a domain or lets rows leave one, removes the dropped tables that are kept
+   * as the past of the order's tables. They are not relocated, so their rows would stay behind. The
+   * state keeps its version.
    */
   static GlobalDirectoryState withoutLeftovers(GlobalDirectoryState state, RelocationOrder order)
       throws RefusedException {

@@ -13,7 +13,11 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
 
-/** A change of tables or residency domains. */
+/**
+ * A command of the controllers' log that changes tables or residency domains in the directory. A
+ * command for an existing table has both its name and its {@code id}, which distinguishes it from a
+ * later table with the same name.
+ */
 public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
@@ -59,7 +63,10 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
    */
   record AddColumn(TableName table, int id, Column column) implements TableCommand {}
 
-  /** Changes whether the rows follow their users. Refused if anything else differs. */
+  /**
+   * Changes whether the rows follow their users, that is, move to the region that writes them.
+   * Refused if anything else in the placement differs.
+   */
   record SetPlacement(TableName table, int id, TableSpec.Placement placement)
       implements TableCommand {}
 
@@ -67,7 +74,7 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
   record SetAttributes(TableName table, int id, TableAttributes attributes)
       implements TableCommand {}
 
-  /** Drops a table with history, and keeps it under another name. */
+  /** Drops a table with history, and keeps it under another name, so that it can be undropped. */
   record KeepDropped(TableName table, int id, HlcTimestamp at) implements TableCommand {}
 
   /** Gives a dropped table that is kept its name back. */

@@ -15,7 +15,12 @@ import java.util.function.Consumer;
 
 /**
  * Binds a data directory to its server, and to its cluster once that is known. A directory of
- * another server is rejected before any other file in it is touched. Thread-safe.
+ * another server is rejected before any other file in it is touched. In this class, "directory"
+ * always means that folder on disk. Thread-safe.
+ *
+ * <p>The random instance id tells this directory from others that the same server may have had. A
+ * server that returns with an empty disk has forgotten its Raft votes, so the cluster refuses a new
+ * instance under a known name.
  *
  * <pre>
  * node.id, region, cluster.id  the owner; a controller has controller.id and cluster.name

@@ -39,8 +39,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Sends requests to one given node, without retries. The node forwards requests for other
- * partitions, and its claim to be the leader is trusted. The client library would send requests to
+ * Sends requests to one given node, without retries, so that a drill can catch a former leader that
+ * still serves. That node forwards the requests for partitions that it does not lead, and serves
+ * the others as long as it believes that it leads them. The client library would send requests to
  * the leader it knows, so it rarely meets a node that is no longer the leader. Thread-safe; calls
  * block.
  */

@@ -24,6 +24,10 @@ import java.util.stream.Collectors;
 /**
  * One region's copy of the tables of {@link IndexWorkload}, and of the hidden tables of their
  * indexes. It is read as stored, without the SQL engine, which skips entries without rows.
+ *
+ * <p>Each owner has a {@code name} with a unique index. Each item has a serial in {@code number},
+ * and an indexed foreign key to its {@code owner}. The rows of the two indexes are {@code
+ * ownerEntries} and {@code itemEntries}.
  */
 record IndexedCopy(
     Region region,

@@ -6,14 +6,14 @@ import dev.isochrone.model.Region;
 import java.util.List;
 
 /**
- * Parameters of a workload.
+ * Parameters of a workload, which sends requests to a cluster while a drill injects faults.
  *
  * @param client must know all nodes; each worker adds its region
- * @param regions in the order of the drill's letters; most faults affect the first one, A
- * @param recorder shared by all workloads of the run
+ * @param regions those that the drill calls A, B, C and so on, in that order; most faults affect A
+ * @param recorder records the operations for the checkers; shared by all workloads of the run
  * @param seed seed of all random decisions
  * @param keepsTables whether to keep tables when the workload is closed, for a later check of the
- *     disks
+ * disks
  */
 public record WorkloadParams(
     ClientConfig client, List<Region> regions, Recorder recorder, long seed, boolean keepsTables) {

@@ -10,9 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * When the cluster's tables were created, altered and dropped during a backup. Each change has the
- * table as it was before. So undoing the changes, starting from the newest catalog, gives the
- * tables at any moment back to the backup's floor. Pure.
+ * When the cluster's tables were created, altered and dropped during a backup. A backup saves the
+ * tables' definitions only from time to time, as a <b>catalog</b>, but can be restored to the
+ * moments in between. Pure.
+ *
+ * <p>Each change has the table as it was before. So undoing the changes, starting from the newest
+ * catalog, gives the tables at any moment back to the backup's <b>floor</b>, the earliest moment
+ * that it can restore.
  *
  * @param changes ascending by time
  */
@@ -32,7 +36,7 @@ public record SavedHistory(List<TableHistory.Change> changes, List<Doubt> doubts
 
   /**
    * Adds the changes between two catalogs: those that the directory has recorded, and before them
-   * those that must be inferred.
+   * those that it has not recorded or has forgotten, which are inferred by comparing the catalogs.
    *
    * @param unchangedUpTo when the previous catalog was last read
    */

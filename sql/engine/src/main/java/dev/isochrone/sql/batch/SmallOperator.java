@@ -7,9 +7,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operators that work on the small values of {@link Vector}s, which are a {@code long} and a
- * decimal scale. They never throw: on an overflow they give up, and the caller uses the ordinary
- * operator.
+ * The operators that work on the small values of {@link Vector}s. A vector has the values of one
+ * column for a batch of rows. A value is <b>small</b> if a {@code long} and a decimal scale can
+ * hold it, such as 1.50 as 150 with the scale 2.
+ *
+ * <p>The operators never throw: on an overflow they give up, and the caller uses the ordinary
+ * operator. A comparison gives 1 for true and 0 for false.
  */
 enum SmallOperator {
   PLUS,

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * Rewrites the expressions of a query with {@code GROUP BY} or aggregates, so that they read only
  * the group keys, the aggregates, and the columns that the keys determine. If a table's primary key
  * is among the keys, it determines all columns of that table.
+ *
+ * <p>A slot is the place that holds one value of the current row while the plan runs. Pass each
+ * expression above the grouping to {@code over}, and then call {@code node}.
  */
 final class Grouping {
   private final Binding binding;

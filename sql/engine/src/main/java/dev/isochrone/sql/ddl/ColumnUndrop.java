@@ -61,7 +61,9 @@ public final class ColumnUndrop {
   private final Editor editor;
   private final Table original;
   private final SqlColumn column;
+  /** The table's rows as they were just before the drop. */
   private final PastRows past;
+  /** Whether the filling has left a row null, so that {@code NOT NULL} can't return. */
   private boolean hasNulls;
 
   private ColumnUndrop(Backfill backfill, Table table, DroppedColumn dropped) {
@@ -258,6 +260,7 @@ public final class ColumnUndrop {
             if (value != null) {
               checks.checkType(at, value, view.context());
             }
+            // A global table stores each row once for each home. The first stands for all.
             if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
               keys.add(row.key());
             }

@@ -33,7 +33,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Adds and changes columns. */
+/**
+ * Adds and changes columns, for {@code CREATE TABLE} and {@code ALTER TABLE}.
+ *
+ * <p>A row is stored as a document, in which each column has a named <b>field</b>. A column without
+ * a field shows the whole document. A {@code Table} is immutable, so after a change the methods get
+ * its new version with {@code edit.current}. If the rows need new values, they only plan a rewrite,
+ * which runs afterwards.
+ */
 final class Columns {
   /** PostgreSQL's limit, which counts dropped columns too. */
   private static final int COLUMNS_MAX = 1_600;
@@ -79,6 +86,9 @@ final class Columns {
     return SqlColumn.of(name, type, table.lastNumber() + 1, StoredNames.field(name, isFieldUsed));
   }
 
+  /**
+   * Refuses pseudo-types such as {@code record} (PostgreSQL's category P), and {@code unknown} (X).
+   */
   static void checkConcrete(String column, Type type) {
     type.rules().checkDetermined();
     if (type.category() == 'P' || type.category() == 'X') {
@@ -94,7 +104,10 @@ final class Columns {
     }
   }
 
-  /** Gives a plain column its default or sequence, and in a new table also {@code NOT NULL}. */
+  /**
+   * Gives a column that has only a name and a type so far its default, generation expression or
+   * sequence. In a new table it also sets {@code NOT NULL}.
+   */
   static void describe(Edit edit, Table before, Definition.Column written) {
     Table table = edit.current(before);
     SqlColumn column = get(table, written.name());
@@ -293,6 +306,7 @@ final class Columns {
     } else {
       int at = table.position(old.number());
       // Whether a restore can derive the new values from the old ones, by way of their text.
+      // Otherwise the rewrite is told that the field gets computed values.
       boolean isDerivable =
           isSameValue(source, old, edit, type)
               && convertsAsText(old.type())
@@ -333,6 +347,7 @@ final class Columns {
         : foreignKeysOf(edit.schema(), table, old);
   }
 
+  /** The error for a change of type that a foreign key of the column does not allow. */
   static SqlException inForeignKey() {
     return SqlException.notSupported("converting the values of a column in this foreign key")
         .withHint("Drop the foreign key, change the types, and add it again.");

@@ -26,16 +26,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks each change of a draft against the role of its session, whichever statement has made it.
+ * Checks each change of a <b>draft</b>, the pending changes of the schema, against the role of its
+ * session, whichever statement has made it.
  *
  * <p>Two kinds of rights can permit a change. <b>Privileges</b> are those of SQL, including
  * ownership, and the engine checks them. <b>Grants</b> are those of the cluster, from {@code
- * isochrone grant}, and the store checks them. When the engine has permitted a change, it
- * <b>vouches</b> for the table: it tells the store to let this connection use the table without a
- * grant.
+ * isochrone grant}, and the store checks them for the <b>caller</b>, the user who has logged in.
+ * When the engine has permitted a change, it <b>vouches</b> for the table: it tells the store to
+ * let this connection use the table without a grant.
  *
  * <p>A change that no privilege permits is called unowned, and needs grants. Some objects are
- * <b>reserved</b>: no grant suffices for them, and only their owners may change them.
+ * <b>reserved</b>: no grant suffices for them, and only their owners may change them. An object has
+ * a <b>real owner</b> if it has the flag {@code OWNED}. Without that flag, its owner is only a
+ * name, and has no rights from it.
  */
 record EditRights(Edit edit, Actor actor, Schema before) {
   static void check(Edit edit) {
@@ -52,6 +55,7 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         Stream.concat(former.stream(), draft.results().stream())
             .filter(object -> !Temporary.has(object.spec()))
             .toList();
+    // An "authorized" edit belongs to a statement that checks its permissions itself.
     List<SqlObject> unowned =
         (actor.isSuperuser() || edit.isAuthorized())
             ? List.of()

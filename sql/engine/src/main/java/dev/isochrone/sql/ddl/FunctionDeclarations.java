@@ -99,6 +99,7 @@ final class FunctionDeclarations {
   private static void check(
       FunctionDefinition.Parameter next, List<FunctionDefinition.Parameter> earlier) {
     ParameterMode mode = next.mode();
+    // Category P has the pseudo-types. Only polymorphic ones are allowed, and record as an input.
     if (next.type().category() == 'P'
         && !Types.POLYMORPHIC.contains(next.type())
         && !(next.type().is(Types.RECORD) && !mode.isOutput())) {

@@ -42,7 +42,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Defines row security, and keeps other DDL from changing its meaning. */
+/**
+ * Runs the statements about policies of row security, and keeps other DDL from changing what a
+ * policy means. A policy is a numbered part of its table's definition, and stores its expressions
+ * as text, which is bound again for each use.
+ *
+ * <p>An {@code Edit} is the DDL statement's change of the schema. Its {@code draft().basis()} is
+ * the schema before the change, and {@code draft().results()} are the objects that it has created
+ * or changed.
+ */
 final class Policies {
   private Policies() {}
 
@@ -84,6 +92,7 @@ final class Policies {
       checkFree(table, rename.newName());
       edit.change(table, each -> each.with(old.with(rename.newName(), /* isValid= */ true)));
     } else if (change instanceof CommentOnPolicy comment) {
+      // Comments are stored by number, and a part of a table uses its negated number.
       edit.put(
           table.spec(), table.object().definition().withComment(-old.number(), comment.text()));
     } else {
@@ -104,6 +113,10 @@ final class Policies {
     }
   }
 
+  /**
+   * Stores a policy with the clauses that the statement names, and keeps the other clauses of
+   * {@code old}. For {@code CREATE POLICY}, {@code old} is a policy without expressions.
+   */
   private static void define(Edit edit, Table table, Part.Policy old, DefinePolicy statement) {
     // A policy for all commands takes both clauses, as one for UPDATE does.
     Privilege command = old.command().orElse(Privilege.UPDATE);
@@ -118,7 +131,8 @@ final class Policies {
     Optional<String> check =
         statement.check().map(source -> textOf(edit, table, source)).or(old::check);
     RowSecurity.Uses uses = usesOf(edit, edit.schema(), table, using, check);
-    // A policy that is stored as written also lists the relations that it reads.
+    // A "verbatim" policy is stored as written; see textOf. It also lists its table and the
+    // relations that it reads. Any other policy lists nothing.
     List<String> sources =
         Stream.concat(Stream.of(table), uses.relations().values().stream())
             .filter(any -> uses.isVerbatim())
@@ -167,6 +181,8 @@ final class Policies {
     for (Mention mention : Mention.in(source.text())) {
       // For a name within a string, the schema goes after the opening quote.
       int at = mention.name().at() + (source.text().charAt(mention.name().at()) == '\'' ? 1 : 0);
+      // The schema is that of the object which the name means now. A "yielding" built-in function
+      // gets pg_catalog, because a user's function of the same name would hide it.
       edit.schema()
           .dependencies()
           .schemaOf(mention, edit.context().searchPath())
@@ -193,6 +209,10 @@ final class Policies {
         Stream.concat(using.stream(), check.stream()).map(Parser::expression).toList());
   }
 
+  /**
+   * Runs {@code ENABLE} or {@code DISABLE ROW LEVEL SECURITY}; with {@code isForOwner}, {@code
+   * FORCE} or {@code NO FORCE}.
+   */
   static void enable(Edit edit, Table table, Alteration.SetRowSecurity set) {
     Guarded object = Guarded.of(table.object());
     edit.authority().current().requireOwner(object);
@@ -204,8 +224,9 @@ final class Policies {
 
   /**
    * Completes an undrop. {@code DROP ... CASCADE} of an object also removes the policies that use
-   * it. This adds the restrictive ones again whose objects the edit has brought back, and returns a
-   * note on each.
+   * it, and the table's definition keeps the restrictive ones in its list {@code severed}. This
+   * method adds those policies again whose objects the edit has brought back, and returns a note on
+   * each.
    */
   static List<String> bringBack(Edit edit) {
     Set<String> returned =

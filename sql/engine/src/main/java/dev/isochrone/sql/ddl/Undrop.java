@@ -55,6 +55,7 @@ public final class Undrop {
   private final Map<Integer, TableSpec> kept;
   /** The schema in which the kept definitions are read. */
   private final Schema saved;
+  /** The dropped object that shall come back. */
   private final SqlObject wanted;
   private final List<String> notes = new ArrayList<>();
   private final List<Validation> validations = new ArrayList<>();
@@ -177,6 +178,8 @@ public final class Undrop {
   }
 
   private void bringTables() {
+    // A load replaces a table by one with another table id but the same firstId, and keeps the old
+    // one like a dropped table.
     Optional<SqlObject> successor =
         edit.schema()
             .object(wanted.id())
@@ -206,8 +209,9 @@ public final class Undrop {
   }
 
   /**
-   * Brings back the views on the object. A view returns if it was dropped together with the table
-   * or one of its predecessors, and needs no other dropped table.
+   * Brings back the views on the object. A view returns if it needs no other dropped table, and was
+   * dropped together with the table or with one of its predecessors, the tables that it has
+   * replaced by a load.
    */
   private void bringViews() {
     Set<HlcTimestamp> drops =
@@ -362,6 +366,7 @@ public final class Undrop {
   private void enforce(Reference reference) {
     Part.ForeignKey key = reference.key().with(reference.key().name(), /* isValid= */ false);
 
+    // A new revision of the parent stops its writers that don't know the key.
     edit.change(reference.parent(), TableDefinition::revised);
     validations.add(
         new Validation(

@@ -12,7 +12,13 @@ import java.util.Optional;
 /**
  * The homes that a scan must ask, because they have all rows which the statement needs of it. The
  * planner only knows how to find them: by their names, as in {@code WHERE region = $1}, or by the
- * rows of a tenant, as in {@code WHERE tenant_id = 7}. They stay the same throughout a run.
+ * rows of a tenant, as in {@code WHERE tenant_id = 7}. They stay the same throughout a run, which
+ * is one execution of the plan.
+ *
+ * <p>A row's <b>relatives</b> are its parents and children by {@code home_of}, which are stored in
+ * the same home. But a tenant can move between two reads. So the home of a row tells where its
+ * relatives are only if both are read at one moment, that is, if the statement's snapshot {@code
+ * covers} the table. Otherwise the scan asks all homes.
  */
 public sealed interface ScanHomes {
   /** The homes in a table with a locality. */
@@ -44,8 +50,9 @@ public sealed interface ScanHomes {
         return named;
       }
       SqlTransaction transaction = run.context().transaction();
-      // Relatives share their homes only if they are read at one moment. A weak read that has no
-      // moment yet counts too, because it chooses its moment by these homes.
+      // Relatives share their homes only if they are read at one moment. A transaction whose reads
+      // are not strong, and which has no moment yet, counts too: it chooses its moment by these
+      // homes.
       boolean isTied =
           transaction.snapshot().covers(table.spec())
               || (!transaction.isStrong() && transaction.snapshot().moment().isEmpty());
@@ -79,7 +86,10 @@ public sealed interface ScanHomes {
           : table.homes().stream().filter(homes::contains).toList();
     }
 
-    /** Whether the home of this region has all these rows. It asks no other home. */
+    /**
+     * Whether the table's home that is nearest to this node has all these rows. It asks no other
+     * home.
+     */
     boolean isNear(Execution run) {
       return run.once(path, () -> isIn(List.of(search(run).near()), run));
     }

@@ -43,7 +43,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <b>path</b> is an index with the values to look up there. Whether a path beats a scan often
  * depends on parameters, as in {@code WHERE price > $1}. The planner lists such paths as
- * <b>trials</b>. Each run tests them, and uses {@code path} only if no trial has few rows.
+ * <b>trials</b>. Each run, which is one execution of the plan, tests them, and uses {@code path}
+ * only if no trial has few rows.
+ *
+ * <p>If the table has homes by row, the scan asks as few of them as it can. Its <b>known homes</b>
+ * are those that the statement names, as in {@code WHERE region = $1}, or those of a tenant that it
+ * names. The latter ({@code OfRows}) take a search for the tenant's row first.
  *
  * @param outputs one for each column, and one for the row's key
  * @param path the path that needs no trial; empty to scan
@@ -178,6 +183,10 @@ public record TableScan(
         .toList();
   }
 
+  /**
+   * Whether this run can use a path. A <b>spread</b> path lacks a part of the partition key, so its
+   * rows are in all partitions, and only a read in the order of the index can find them.
+   */
   private boolean canFollow(IndexPath other, Execution run) {
     return mayFollow(other, run)
         && (other.isSpread()
@@ -197,7 +206,11 @@ public record TableScan(
         || store.canRead(table.spec());
   }
 
-  /** Whether a path reads only the homes that the conditions allow. */
+  /**
+   * Whether a path reads only the homes that the conditions allow. A path {@code findsHomes} if it
+   * names unique values or a parent, for which a search asks only some homes. {@code prefixMin} is
+   * the number of leading columns that a lookup in the index needs.
+   */
   public boolean namesHomes(IndexPath other) {
     if (table.locality().isPresent()) {
       return knownHomes().isPresent() || table.isGlobal() || other.findsHomes();

@@ -15,20 +15,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Removes the parts of scalars that constants make irrelevant, as in {@code 1 / x < NULL}.
- * PostgreSQL never evaluates those, so their errors must not arise. It calls no function, because a
- * plan outlives the settings and the time of its statement.
+ * Removes the parts of expressions (scalars) that constants make irrelevant, as in {@code 1 / x <
+ * NULL}. PostgreSQL never evaluates those, so their errors must not arise. The class calls no
+ * function, because a plan outlives the settings and the time of its statement.
  */
 final class Simplifier {
   private static final Constant FALSE = new Constant(Types.BOOL, false);
 
   private Simplifier() {}
 
+  /** Simplifies an expression whose value is needed, so that NULL must stay distinct from false. */
   static Scalar value(Scalar scalar) {
     if (scalar.operands().isEmpty()) {
       return scalar;
     }
     Scalar own = scalar.withOperands(scalar.operands().stream().map(Simplifier::value).toList());
+    // A strict operation gives NULL if any operand is NULL.
     boolean isStrict =
         (own instanceof Scalar.Conversion && own.type().domain().isEmpty())
             || (own instanceof Scalar.Call call && call.routine().isStrict());
@@ -75,6 +77,8 @@ final class Simplifier {
   /**
    * What each {@code OR} over several inputs of a join demands of one of them: {@code a.x = 1 OR
    * a.x = 2} for {@code (a.x = 1 AND b.y = 2) OR (a.x = 2 AND b.y = 1)}.
+   *
+   * @param own the slots that hold the columns of that input
    */
   static List<Scalar> impliedFor(List<ValueSlot> own, List<Scalar> conditions) {
     Predicate<Scalar> isLocal = each -> own.containsAll(Scalars.slots(each));
@@ -91,10 +95,15 @@ final class Simplifier {
         .toList();
   }
 
+  /** The {@code AND} of those parts of a condition that pass the test; true if none does. */
   private static Scalar weaken(Scalar condition, Predicate<Scalar> isKept) {
     return junction(Form.AND, Scalars.conjuncts(condition).stream().filter(isKept).toList());
   }
 
+  /**
+   * Whether a condition is an equality that raises no error, so that it may be evaluated earlier
+   * than it was written.
+   */
   private static boolean cannotFail(Scalar condition) {
     return (Estimates.isEquality(condition)
             || (condition instanceof Quantified each && each.operator().name().equals("=")))

@@ -7,9 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes a statement or stored expression to the user's functions that it calls: the tables that
- * it reads and writes. Calls use it to check residency, and to keep DDL away from these tables. The
- * binder fills it, and also notes what the called functions may do.
+ * What the user-defined functions in a statement or stored expression need to know about their
+ * caller: the tables that it reads and writes. A function can carry values from one table to
+ * another, so a call checks residency against these tables. It also keeps DDL in the function's
+ * body away from them.
+ *
+ * <p>The binder, which resolves the statement's names, fills the two lists. It also notes with
+ * {@code onCall} what the called functions may do.
  */
 public final class CallSite {
   /** What the functions may do with tables. */
@@ -37,6 +41,7 @@ public final class CallSite {
     return Iterables.concat(reads, targets);
   }
 
+  /** The most that any of the called functions may do. */
   public Effect effect() {
     return effect;
   }

@@ -29,7 +29,10 @@ public interface Node {
   /** The slots that hold its row. */
   List<ValueSlot> outputs();
 
-  /** Its outputs, and the slots that it fills for its inputs. */
+  /**
+   * Its outputs, and the slots that it fills for its inputs, as a recursive query does with its
+   * work table.
+   */
   default List<ValueSlot> filledSlots() {
     return outputs();
   }
@@ -82,7 +85,11 @@ public interface Node {
     return withInputs(others);
   }
 
-  /** The slots that it reads of its inputs' rows, besides those that it passes on. */
+  /**
+   * The slots of its inputs' rows that this node itself needs, besides those that it only passes
+   * on. The planner uses them to leave out values that no node reads. By default these are all
+   * outputs of its inputs, and the slots of its expressions.
+   */
   default Set<ValueSlot> readSlots() {
     Set<ValueSlot> read = Scalars.slots(scalars());
     inputs().forEach(input -> read.addAll(input.outputs()));

@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Inspects and rewrites scalars. */
+/**
+ * Inspects and rewrites scalars, the expressions of a plan. A scalar reads its input from {@code
+ * ValueSlot}s, variables that hold for example the columns of the present row. Its <b>parts</b> are
+ * the scalar itself and its operands at any depth. A <b>run</b> is one execution of the plan.
+ */
 public final class Scalars {
   private Scalars() {}
 

@@ -92,6 +92,11 @@ final class LocalCursors implements AutoCloseable {
             () -> SqlState.INVALID_CURSOR_NAME.error("cursor \"%s\" does not exist", name));
   }
 
+  /**
+   * The cursors that are open now. A block with {@code EXCEPTION} notes them at its start, and
+   * after an error passes them to {@code closeExcept}, which closes those that the block has
+   * opened.
+   */
   Set<String> openNames() {
     return Set.copyOf(open.keySet());
   }

@@ -34,21 +34,23 @@ import java.util.function.ToLongFunction;
 
 /**
  * Converts an {@link ObjectDefinition} to the bytes that the directory stores with its table, and
- * back.
+ * back. Every object of SQL, also a view, function or role, is stored as a table with such a
+ * definition. A table's <b>parts</b> are its indexes, constraints, triggers, policies and the like.
  *
  * <p>The bytes have a header (format, kind, id, names and comments), and then the body of that
- * kind. Each later format appends a section: 2 the ids of names and the severed parts, 3 the
- * dropped columns, and 4 a locality, a sequence's homes or an index's time of filling. Privileges
- * and a collation follow if there are any.
+ * kind. Each later format appends a section: 2 the ids of names and the <b>severed</b> parts, which
+ * the drops of other objects have removed, 3 the dropped columns, and 4 a locality, a sequence's
+ * homes or an index's time of filling. Privileges and a collation follow if there are any.
  *
  * <p>Formats above 1 need format level 4. Clients read a table's definition up to its number of
  * known fields ({@code SqlColumns}), so later formats must keep these bytes.
  *
- * <p>Each name with an id begins with its kind, as in {@code RELATION users_id_seq}. {@code TYPE},
- * {@code REGTYPE} and {@code RELATION} are followed by the name as the SQL text spells it, without
- * quotes; {@code FROM} by the stored name of a view's table; and {@code FUNCTION} by name and
- * stored name. To a function, an index adds {@code #} and the sum of the hash codes of the sources
- * that it may run.
+ * <p>The <b>ids of names</b> say which object each name in the definition's SQL texts means. Each
+ * such name begins with its kind, as in {@code RELATION users_id_seq}. {@code TYPE}, {@code
+ * REGTYPE} and {@code RELATION} are followed by the name as the SQL text spells it, without quotes;
+ * {@code FROM} by the stored name of a view's table; and {@code FUNCTION} by name and stored name.
+ * To a function, an index adds {@code #} and the sum of the hash codes of the sources that it may
+ * run.
  */
 final class DefinitionCodec {
   /** See {@link #passOf}. */
@@ -124,7 +126,11 @@ final class DefinitionCodec {
     return kind == SCHEMA ? 0 : (kind == ENUM || kind == TYPE) ? 1 : 2;
   }
 
-  /** The id by which definitions refer to a table; 0 if it has no definition, or a copied one. */
+  /**
+   * The id by which definitions refer to a table; 0 if it has no definition, or a copied one. A
+   * definition is <b>copied</b> if a restore has stored it under another name than it was written
+   * for.
+   */
   static long idOf(TableSpec table) {
     return peek(table)
         .filter(found -> found.storedName().equals(table.name()))
@@ -157,7 +163,12 @@ final class DefinitionCodec {
     return encode(definition, enumIds, LongUnaryOperator.identity());
   }
 
-  /** Replaces each id by the result of {@code ids}. */
+  /**
+   * Encodes a definition.
+   *
+   * @param enumIds gives the id of any user-defined type, not only of an enum
+   * @param ids maps each object's id to the id that is written in its place
+   */
   static Bytes encode(
       ObjectDefinition definition, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     Writer body = new Writer(new ByteWriter(), enumIds, ids);
@@ -200,6 +211,11 @@ final class DefinitionCodec {
         : FORMAT_WITH_IDS;
   }
 
+  /**
+   * Decodes a definition.
+   *
+   * @param enums finds any user-defined type by its id, not only an enum
+   */
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     int bits = ProtectionCodec.bitsIn(bytes);
     ByteReader in = new ByteReader(bytes);
@@ -416,6 +432,8 @@ final class DefinitionCodec {
 
     private void type(Type type) {
       type.collation().ifPresent(collation -> collation.write(out.u32(COLLATED)));
+      // A user-defined type has 0 in place of the OID, then its id, and whether it is an array of
+      // that.
       if (type.isUserDefined()) {
         out.u32(0).u64(id(enumIds.applyAsLong(type)));
         flag(type.element().isPresent() && type.domain().isEmpty());

@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  *
  * @param result a bare {@code record} if its output parameters form a row
  * @param isSql whether the source is SQL; otherwise it is PL/pgSQL
- * @param traits those that were given
+ * @param traits the attributes that were given, such as {@code STABLE}. Any other has PostgreSQL's
+ * default, its <b>initial</b> value: {@code VOLATILE}, {@code CALLED ON NULL INPUT}, {@code
+ * SECURITY INVOKER} and so on
  * @param settings the values of its {@code SET} clauses
  */
 public record FunctionDefinition(
@@ -66,7 +68,12 @@ public record FunctionDefinition(
     return outputs().size() > (isProcedure ? 0 : 1);
   }
 
-  /** The result of a call, given the meaning of each declared type there. */
+  /**
+   * The result type of a call.
+   *
+   * @param types maps each declared type to its type in that call, for example {@code anyelement}
+   * to {@code text}
+   */
   public Type result(UnaryOperator<Type> types) {
     List<Type.Field> fields = new ArrayList<>();
     for (Parameter each : outputs()) {

@@ -8,7 +8,11 @@ import dev.isochrone.sql.type.Types;
 import java.util.Map;
 import java.util.Optional;
 
-/** The operator classes of indexes. */
+/**
+ * The operator classes of indexes, such as {@code text_pattern_ops}, which in PostgreSQL say how an
+ * index treats a type. This class checks them, with PostgreSQL's errors. The <b>inverted</b>
+ * methods here are GIN, GiST and SP-GiST.
+ */
 public final class OperatorClasses {
   private static final String SUFFIX = "_ops";
   private static final String TRIGRAMS = "_trgm_ops";
@@ -80,6 +84,7 @@ public final class OperatorClasses {
                 each.equals("jsonb_path_ops") && method == IndexMethod.GIN ? "jsonb_ops" : each)
             .orElse(standard);
     boolean isOfTrigrams = wanted.equals(method + TRIGRAMS) && method != IndexMethod.SPGIST;
+    // GiST has inet_ops, but not as the default, so it counts only if the statement names it.
     boolean isBuiltIn =
         BUILT_IN.containsEntry(method, wanted)
             && (name.isPresent() || method != IndexMethod.GIST || !wanted.equals("inet_ops"));

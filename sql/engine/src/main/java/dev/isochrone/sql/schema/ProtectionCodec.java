@@ -20,17 +20,27 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Encodes the parts of definitions that concern access. */
+/**
+ * Encodes the parts of definitions that concern access: roles, policies of row security, and an
+ * object's {@code Protection}, which is its owner and privileges.
+ *
+ * <p>A definition's first byte is its <b>format</b>. Unless the protection is {@code NONE}, bits in
+ * that byte announce it, and it follows the definition's body.
+ */
 final class ProtectionCodec {
   /** This bit of a format says that a {@link Protection} follows the definition. */
   private static final int PROTECTED = 0x40;
 
-  /** Among the flags, this word says that the privileges on columns follow the defaults. */
+  /**
+   * A word that is stored in the list of the flags' names, though it is no flag. It says that the
+   * privileges on columns follow after the default privileges.
+   */
   private static final String COLUMNS = "COLUMNS";
 
+  /** A bit of a role's first byte: {@code CREATE ROLE} has made the role. */
   private static final int DECLARED = 1;
 
-  /** The time of a role's creation follows its settings. */
+  /** A bit of the same byte: the time of the role's creation follows its settings. */
   private static final int DATED = 2;
 
   private ProtectionCodec() {}
@@ -45,6 +55,7 @@ final class ProtectionCodec {
                 : 0));
   }
 
+  /** The bits that {@code bitsOf} has added to the format of an encoded definition. */
   static int bitsIn(Bytes definition) {
     return definition.isEmpty()
         ? 0

@@ -24,8 +24,10 @@ import java.util.function.Supplier;
 
 /**
  * A transaction's uncommitted writes to one table, laid over the table's stored rows. A read takes
- * a written row from here, and any other from the store. Reads take a mark of the {@link Scratch},
- * and don't see later writes.
+ * a written row from here, and any other from the store.
+ *
+ * <p>The session numbers all its writes, and a <b>mark</b> is such a number; see {@link Scratch}. A
+ * read passes a mark, and does not see the writes after it.
  *
  * @param isWhole whether no stored row counts, because the table is new, truncated or rewritten
  * @param unsent present if the rows were uploaded ahead of the commit: the writes since then
@@ -104,7 +106,8 @@ public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> u
 
   /**
    * Orders the writes by slot, as the partitions store them, so that these can append the rows
-   * without a merge. An index has few partition keys, so it is grouped without a sorted copy.
+   * without a merge. A table with an {@code owner}, such as an index, has few partition keys, so it
+   * is grouped without a sorted copy.
    */
   private Iterable<EncodedWrite> bySlot(TableSpec table, Runnable checkCancelled) {
     int columns = table.partitionKeyColumns();

@@ -29,10 +29,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to the {@link PendingChecks} of a transaction, and runs them. It defines the rows of their
- * log: each begins with the tag that identifies its check. For a constraint, the checked row's key
- * and the values of the check's columns follow. For a deferred trigger, the row is {@link
- * RowEdit#toEntry}.
+ * Adds to the {@link PendingChecks} of a transaction, and runs them. These are the checks of
+ * constraints and the triggers that wait for the end of the statement, or for the commit if they
+ * are deferred. A check is <b>due</b> when it should run, and <b>open</b> while it has unchecked
+ * rows.
+ *
+ * <p>The rows of all checks form one log, and this class defines its rows. Each begins with the
+ * <b>tag</b> that identifies its check, which is the log position of the check's first unchecked
+ * row. For a constraint, the checked row's key and the values of the check's columns follow. For a
+ * deferred trigger, the row is {@link RowEdit#toEntry}.
  */
 public record CheckRunner(Library library, Context context, PendingChecks pending)
     implements PendingChecks.Runner {

@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sets the home column in the rows that one statement writes to tables with a {@link Locality}. A
- * row of a table with {@code home_of} gets the home of its parent, which this class reads and
- * caches. Any other row keeps the home that it names, or gets the one nearest to the user.
+ * row of a table with {@code home_of} is a <b>child</b>, and the row that its foreign key (a {@code
+ * Reference}) refers to is its <b>parent</b>. A child gets the home of its parent, which this class
+ * reads and caches. Any other row keeps the home that it names, or gets the one nearest to the
+ * user.
  *
- * <p>It also notes in the workspace's {@code Strays} where the statement separates children from
- * their parents.
+ * <p>A statement can leave <b>strays</b>: children that are not in the home of their parent, for
+ * example because it moves the parent. Readers normally look for children only in the parent's
+ * home. So this class notes the homes concerned in the transaction's {@code Strays}. Searches then
+ * include these homes, and the children move before the commit.
  */
 public final class RowHomes {
   private static final int PARENTS_MAX = 10_000;
@@ -39,9 +43,13 @@ public final class RowHomes {
   private final Guard guard;
   /** Whether the statement has been counted as a write of a tenant. */
   private boolean hasCounted;
+  /** The parents that {@code scanParents} has read; null if it was not called. */
   private @Nullable KnownParents scanned;
 
-  /** The homes of the parents that it has read, by {@link ReferenceReader#ofParent}. */
+  /**
+   * For each foreign key, the homes of the parents that were read, by the values of the key; see
+   * {@link ReferenceReader#ofParent}.
+   */
   private final Map<Reference, Map<List<Object>, String>> parents = new HashMap<>();
 
   /**
@@ -121,8 +129,11 @@ public final class RowHomes {
 
   /**
    * Gives children the homes of their parents. A child without a parent keeps its home, and is
-   * noted as a possible stray. A child also keeps its home if its table lacks the parent's home,
-   * which can happen without a valid key.
+   * noted as a possible stray.
+   *
+   * <p>A child also keeps its home if the parent's home is not among the homes of the child's
+   * table, which can happen without a valid foreign key. That exception does not apply if the key
+   * <b>ties</b> the homes: it is valid, and reads rely on children being with their parents.
    */
   private void inherit(Reference reference, List<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
@@ -173,6 +184,7 @@ public final class RowHomes {
             List.of(table.homePosition(), table.parentPosition().orElse(table.homePosition())));
   }
 
+  /** Drops the cached homes of the parents in these tables, whose rows may have changed. */
   void forgetParents(Predicate<Table> isChanged) {
     parents.keySet().removeIf(reference -> isChanged.test(reference.parent()));
   }
@@ -212,6 +224,11 @@ public final class RowHomes {
     }
   }
 
+  /**
+   * Notes the homes in which edits remove or add a parent, because children may be left there or
+   * wait for that parent elsewhere. An added parent matters only if the transaction may already
+   * have strays.
+   */
   private void noteParents(Reference reference, List<RowEdit> edits) {
     ReferenceReader references = new ReferenceReader(reference);
     List<Integer> columns = reference.parentColumns();

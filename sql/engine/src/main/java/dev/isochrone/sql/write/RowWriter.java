@@ -58,6 +58,10 @@ import org.jspecify.annotations.Nullable;
  * rows must have all columns, with defaults and assignment casts applied. A parameter named {@code
  * planned} is a table as the statement's plan knows it, which may be older than the schema.
  *
+ * <p>In this class, a partition is one of {@code PARTITION BY}, and the <b>replicas</b> of a row
+ * are its keys in all homes of a global table. The <b>arbiters</b> are the unique indexes of an
+ * {@code ON CONFLICT}.
+ *
  * <p>After an exception the statement's writes are incomplete, and must be rolled back.
  */
 public final class RowWriter {
@@ -71,7 +75,10 @@ public final class RowWriter {
   private final ChildMoves moves;
   private final Triggers triggers;
 
-  /** See {@link Nesting#nextStatement}. */
+  /**
+   * The number of this statement's write. Higher numbers belong to the statements that its triggers
+   * and functions run; see {@link Nesting#nextStatement}.
+   */
   private final long statement;
 
   /** Whether a statement around this one has checks that must wait for its own end. */
@@ -81,6 +88,7 @@ public final class RowWriter {
   private boolean isOneBatch;
   private @Nullable UUID lastHiddenKey;
   private Listener listener = (table, isDeleted) -> {};
+  /** How many rows were written, by table id, for reports of progress. */
   private final Map<Integer, RowProgress> written = new HashMap<>();
 
   public RowWriter(Library library, Context context) {
@@ -308,6 +316,8 @@ public final class RowWriter {
    */
   public void finish() {
     foreignKeys.finish();
+    // The statement no longer finds rows by their old keys, so the children of moved parents may
+    // now follow them, which changes their keys.
     context.workspace().nesting().setNeedsKeys(false);
     pending().filter(any -> !hasOuterChecks).ifPresent(PendingChecks::runDue);
     triggers.finish();
@@ -430,6 +440,10 @@ public final class RowWriter {
     apply(planned, changes, RowEdit.Phase.BOTH);
   }
 
+  /**
+   * Like the other {@code apply}, but may do only one phase: removing the old keys and index
+   * entries, or adding the new ones. Two separate passes let rows swap unique values.
+   */
   void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
     checkBound(table, changes);

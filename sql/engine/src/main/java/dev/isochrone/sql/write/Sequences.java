@@ -36,9 +36,16 @@ import java.util.stream.Stream;
 /**
  * Hands out the values of sequences on one node. Thread-safe.
  *
- * <p>The node reserves a block of values in a transaction of its own, so no rollback repeats them.
- * A block ends when its sequence's definition changes, as it does with {@code setval}. Of a
- * regional sequence, the node uses only the values in the stripe of its region.
+ * <p>A sequence's position is in a stored row, its <b>counter</b>. The node reserves a block of
+ * values by advancing the counter in a transaction of its own, so no rollback repeats them. A block
+ * ends when its sequence's definition changes, as it does with {@code setval}. The definition has
+ * the last such restart, with a <b>generation</b> that overrides a counter of an earlier one.
+ *
+ * <p>A <b>regional</b> sequence has a counter in each home, and divides its values among them in
+ * <b>stripes</b>. The node uses only the values in the stripe of its region.
+ *
+ * <p>A sequence that is temporary, or that this transaction has created or restarted, needs no
+ * counter. Its position is private to the session, and {@code positionsFor} finds it.
  */
 public final class Sequences {
   private static final int SEQUENCES_MAX = 10_000;
@@ -81,6 +88,8 @@ public final class Sequences {
     for (int attempt = 1; ; attempt++) {
       Sequence sequence = find(context, schema(context), oid, Privilege.USAGE, Privilege.UPDATE);
       try {
+        // Use the session's private position if there is one, or else a value that the gateway has
+        // drawn ahead for this statement, or else this node's block.
         long value =
             context
                 .workspace()
@@ -226,8 +235,8 @@ public final class Sequences {
       Context context, Sequence sequence, long value) {
     SequenceCounter counter = SequenceCounter.near(context, sequence);
     if (counter.lead() > 0) {
-      // A failover could lose a jump of the counter rows, so the jump goes only into the
-      // definition.
+      // With a lead, the counter may run ahead of the standbys. A failover could then lose a jump
+      // of the counter rows, so the jump goes only into the definition.
       SequenceDefinition.Restart old = sequence.definition().restart();
       return new SequenceDefinition.Restart(
           old.generation(), sequence.definition().later(old.value(), value), /* isCalled= */ true);

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /** A constraint of a table, also if it was written beside a column. */
 public sealed interface Constraint {
+  /** The position in the statement's text at which errors about this constraint point. */
   int at();
 
   Optional<String> name();

@@ -7,7 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses the items of a {@code FROM} clause. */
+/**
+ * Parses the items of a {@code FROM} clause. The calls of {@code descend}, {@code deepen} and
+ * {@code ascend} only track the depth of the syntax tree, which is limited. {@code acceptAsOf}
+ * reads an {@code AS OF SYSTEM TIME} wherever it may stand; the tokens keep it for the whole
+ * statement.
+ */
 final class FromParser {
   private static final Set<String> JOINS =
       Set.of("join", "inner", "left", "right", "full", "cross", "natural");

@@ -17,7 +17,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The built-in types. Their values have these classes:
+ * The built-in types. Each declaration gives what PostgreSQL's {@code pg_type} has: the OID, the
+ * OID of the array type (0 for none), the name, the name in SQL if it differs, the length in bytes
+ * (negative if it varies), and the letter of the category, such as {@code N} for numbers, {@code S}
+ * for strings and {@code P} for pseudo-types. The codec follows.
+ *
+ * <p>Their values have these classes:
  *
  * <pre>
  * bool                           Boolean       bytea         Bytes
@@ -35,6 +40,7 @@ import java.util.stream.Stream;
  * and 24:00.
  */
 public final class Types {
+  /** The types that {@code register} has added, by OID. */
   private static final Map<Integer, Type> REGISTERED = new LinkedHashMap<>();
 
   public static final Type BOOL = base(16, 1000, "bool", "boolean", 1, 'B', new BooleanCodec());
@@ -60,7 +66,10 @@ public final class Types {
       base(16_102, 16_103, "lquery", -1, 'U', new PatternCodec(Lquery::new));
   public static final Type HSTORE = base(16_104, 16_105, "hstore", -1, 'U', new HstoreCodec());
 
-  /** They are not among {@link #all}: their names are in the schemas of their extensions. */
+  /**
+   * The types of extensions. They are not among {@link #all}, because their names are in the
+   * schemas of their extensions.
+   */
   public static final ImmutableList<Type> OF_EXTENSIONS =
       ImmutableList.of(CITEXT, LTREE, LQUERY, HSTORE);
 
@@ -123,7 +132,7 @@ public final class Types {
   public static final Type RECORD = record(List.of());
   public static final Type TRIGGER = pseudo(2279, "trigger");
 
-  /** Functions declare these, and each call replaces them. */
+  /** The polymorphic types. Functions declare them, and each call replaces them by actual types. */
   public static final ImmutableList<Type> POLYMORPHIC =
       ImmutableList.of(
           pseudo(2283, "anyelement"),
@@ -158,6 +167,7 @@ public final class Types {
           Map.entry(TIMESTAMPTZ.oid(), ValueType.TIMESTAMP),
           Map.entry(INTERVAL.oid(), ValueType.LIST));
 
+  /** The OIDs of the types that are preferred within their category when a type must be chosen. */
   static final ImmutableSet<Integer> PREFERRED =
       ImmutableSet.of(
           BOOL.oid(),
@@ -169,7 +179,10 @@ public final class Types {
           INET.oid(),
           VARBIT.oid());
 
-  /** See {@link Type#needsMoreExtensions}. */
+  /**
+   * The OIDs of the types that nodes know only with the format feature {@code MORE_EXTENSIONS}; see
+   * {@link Type#needsMoreExtensions}.
+   */
   static final ImmutableSet<Integer> SINCE_MORE_EXTENSIONS =
       Stream.of(JSONPATH, LTREE, LQUERY, HSTORE)
           .map(Type::oid)

@@ -12,9 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Rows of a home partition whose copies are in one partition of another region.
+ * Rows of a home partition whose copies are in one partition of another region. A comparison of a
+ * home with its copies works through these spans.
  *
  * @param partition the partition with the copies
+ * @param span the rows: one table's keys in some consecutive slots
  */
 record CopySpan(int partition, SlotSpan span) {
   /**

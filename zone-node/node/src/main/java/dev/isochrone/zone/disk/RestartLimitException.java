@@ -3,7 +3,10 @@ package dev.isochrone.zone.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The watchdog ended this node too often; it starts again after a pause. */
+/**
+ * The node refuses to start for a while, because its watchdog, which ends a node that hangs, has
+ * ended it too often. It starts again after a pause.
+ */
 public final class RestartLimitException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -18,9 +18,12 @@ import java.util.Optional;
 
 /**
  * Finds the consumer groups of feeds that have stopped advancing, so that {@code status} can report
- * them. A group stores a position for each of its shards in a table. The group is <b>dead</b> if
- * its slowest position can't be continued, and <b>unattended</b> if that position just has not
- * moved for long. A node watches only the groups whose rows of positions it leads. Thread-safe.
+ * them. A <b>consumer group</b> divides a feed into <b>shards</b>, which its members read, and
+ * stores a position for each shard in a table of its own.
+ *
+ * <p>The group is <b>dead</b> if the feed can't be continued from its slowest position, for example
+ * because the history has expired. It is <b>unattended</b> if that position just has not moved for
+ * long. A node watches only the groups whose rows of positions it leads. Thread-safe.
  */
 public final class GroupStalls {
   /**
@@ -32,7 +35,9 @@ public final class GroupStalls {
   /**
    * The position of a group's slowest shard, and when this node first saw it.
    *
-   * @param row where the shard is within the replacement of a table, in which its time stands still
+   * @param upTo the time up to which the shard is read
+   * @param row present while the shard reads the changes of a truncation or rewrite. These all have
+   * one time, so only the row shows progress
    */
   private record Seen(HlcTimestamp upTo, Optional<ReplacedRow> row, HlcTimestamp at) {}
 
@@ -72,6 +77,7 @@ public final class GroupStalls {
   private static Optional<String> findGap(
       Directory directory, Position position, HlcTimestamp now) {
     FeedToken token = position.findToken().orElse(null);
+    // A greater table id is one that this node's directory does not know yet.
     if (token == null || token.tableId() > directory.lastTableId()) {
       return Optional.empty();
     }

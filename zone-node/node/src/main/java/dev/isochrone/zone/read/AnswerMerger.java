@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Merges what several regions answered about one row. Pure. */
+/**
+ * Merges what several regions answered about one row, for a read that asks more than one region.
+ * Pure.
+ */
 final class AnswerMerger {
   private AnswerMerger() {}
 
@@ -52,6 +55,11 @@ final class AnswerMerger {
     }
   }
 
+  /**
+   * Keeps each version that no answering region has replaced. An answer's causal context says which
+   * versions its region has seen. If the region has seen a version but lacks it, it has replaced
+   * that version.
+   */
   private static ReadAnswer mergeSiblings(
       StoredKey key, List<ReadAnswer> answers, AnswerHeader header) throws FormatException {
     SortedMap<Stamp, Sibling> all = new TreeMap<>();

@@ -48,7 +48,10 @@ public final class HistoryUpkeep implements NodeFeature {
   private final ScheduledExecutorService thread;
   private final AtomicLong evictedBytes = new AtomicLong();
 
-  /** The version of the directory whose windows all histories know. Only the thread uses it. */
+  /**
+   * The directory version with which all histories were last expired. A new version may have
+   * changed a table's window, so all are then expired again. Only the thread uses it.
+   */
   private long expiredVersion = -1;
 
   public HistoryUpkeep(NodeParts node, ReplicaManager replicas, Supplier<Directory> directory) {
@@ -137,7 +140,8 @@ public final class HistoryUpkeep implements NodeFeature {
 
   /**
    * Moves the end of a history window back, so that the window does not begin in the middle of a
-   * patch. Reads need the history from the start of a patch to hide it.
+   * patch. A patch is written over some time, but must appear at one moment. So a read within that
+   * time sees the rows as of the patch's start, and needs the history from there.
    */
   static HlcTimestamp withWholePatches(TableSpec table, HlcTimestamp end) {
     long windowMillis = table.attributes().history().toMillis();

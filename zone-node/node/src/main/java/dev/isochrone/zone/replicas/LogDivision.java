@@ -23,13 +23,18 @@ import java.util.stream.Stream;
 
 /**
  * Divides a shared log where the directory gives some of its partitions a log of their own, so that
- * they can move to other nodes. No rows are copied:
+ * they can move to other nodes. A <b>shared log</b> is one Raft log that serves several partitions,
+ * which therefore have the same nodes. No rows are copied:
+ *
  * <ol>
  * <li>The leader {@code propose}s an entry that names the partitions that leave.
  * <li>Each member applies the entry, and notes in {@link LogNotes} that they have left.
  * <li>Once their stores are flushed, each member lets them {@code follow} the next log. It founds
  * that log's Raft group with the same members.
  * </ol>
+ *
+ * <p>An <b>unborn</b> partition is the child of a split that has not got its first state from its
+ * parent yet. It proposes nothing and has nothing to flush, so no step waits for it.
  *
  * <p>Used by one thread.
  */
@@ -75,8 +80,9 @@ final class LogDivision {
   }
 
   /**
-   * Proposes that partitions leave a log that this node leads. Waits until the log's members are
-   * those that the directory lists, because they become the founding members of the next group.
+   * Proposes that partitions leave a log that this node leads. Does nothing until the log's members
+   * are those that the directory lists, because they become the founding members of the next group.
+   * It also does nothing while an earlier proposal is pending. The caller tries again later.
    */
   void propose(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions) {
     Set<MemberId> founders =

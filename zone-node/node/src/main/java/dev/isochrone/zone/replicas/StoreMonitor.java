@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reports the merges, scrubs and conversions of a node's stores to metrics, status and the disk's
- * monitor.
+ * Reports the background work on a node's stores to metrics, status and the disk's monitor. A
+ * <b>merge</b> combines runs, and needs free disk space for its result. A <b>scrub</b> reads all
+ * runs to find damage. A <b>conversion</b> moves the rows of an earlier release into runs.
  */
 public final class StoreMonitor implements NodeFeature {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -60,6 +61,10 @@ public final class StoreMonitor implements NodeFeature {
     return replicas.all().stream().map(replica -> replica.store().runStatus());
   }
 
+  /**
+   * Shows in the node's status, as a stall, each store whose background work can't advance. Also
+   * tells the disk's monitor which fraction of the disk the largest merge needs.
+   */
   private void check() {
     double mergeBytes = 0;
     for (Map.Entry<Integer, PartitionReplica> replica : replicas.byPartition().entrySet()) {

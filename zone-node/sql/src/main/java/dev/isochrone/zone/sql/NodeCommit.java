@@ -50,13 +50,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A staged commit at its gateway. It checks grants and writes the rows, and {@link
- * DirectoryChanges.Commit} takes the steps in the directory. Not thread-safe.
+ * A staged commit at its gateway. It checks the caller's grants and writes the rows. Each change of
+ * the commit's state in the directory is a <b>step</b>, which {@link DirectoryChanges.Commit}
+ * takes. Not thread-safe.
  *
  * <p>The engine first closes the tables that it relies on. {@code upload} then fills hidden tables:
  * a new table, a <b>replacement</b> with all rows of a table, or a patch. {@code commit} lets the
  * directory decide, and applies the patches to their tables. A decided commit can't be rolled back,
  * so whatever could refuse a patch is checked before the decision.
+ *
+ * <p>Some tables <b>stay open</b> to other writers meanwhile. That is so for a table whose patch
+ * stores row locks, until the commit <b>seals</b> it just before it publishes. It is also so for a
+ * table whose replacement is uploaded <b>ahead</b>, before the table is closed.
  *
  * <p>A table that has never had rows can be <b>held</b> instead of closed: its partitions keep
  * writers out until the next freeze. If the commit needs no other step, it is then a single change
@@ -81,14 +86,24 @@ final class NodeCommit implements StagedCommit {
   private final StoreContext context;
   private final TableGrants grants;
   private final SchemaGrants schema;
+  /**
+   * Waits for the tables that other commits have closed. Its {@code repeat} runs work once no such
+   * obstacle is left, and again if a closed table refuses the work.
+   */
   private final TableWaits closed;
   private final DirectoryChanges changes;
   private final DiskRoom room;
   private final Waiter waiter;
+  /** What the connection's session has seen. The commit adds the versions that it writes. */
   private final AtomicReference<SessionToken> seen;
+  /** The rights that the uploaded replacements need, for the audit record of the publication. */
   private final List<Need> replacements = new ArrayList<>();
   private final Map<PatchTable, Iterable<EncodedWrite>> patches = new LinkedHashMap<>();
 
+  /**
+   * The patches that store locks. All tables are closed through it, because that drops such a
+   * patch.
+   */
   private final OpenPatches open;
 
   /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
@@ -101,8 +116,12 @@ final class NodeCommit implements StagedCommit {
   private final List<TableSpec> held = new ArrayList<>();
 
   private int heldAt = Integer.MAX_VALUE;
+  /**
+   * Whether the single change with holds was tried. A repetition closes the held tables instead.
+   */
   private boolean hasTriedHolds;
   private final Map<DomainName, ResidencyDomain> domainsAtBegin;
+  /** Null until the commit takes its first step. */
   private DirectoryChanges.@Nullable Commit steps;
   private boolean hasBegunToApply;
 
@@ -167,6 +186,7 @@ final class NodeCommit implements StagedCommit {
     return open.close(tables);
   }
 
+  /** Closes just these tables, and returns a time after all writes to them. */
   private HlcTimestamp closeExactly(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
@@ -381,7 +401,11 @@ final class NodeCommit implements StagedCommit {
     return regions;
   }
 
-  /** Adds this domain's rows to a hidden table of another gateway's commit. */
+  /**
+   * Adds the rows of this node's residency domain to a hidden table of another gateway's commit.
+   * This is the other side of {@code delegate}, with which a gateway has rows written that it may
+   * not read.
+   */
   void fill(int hiddenId, Iterable<EncodedWrite> writes) {
     TableSpec hidden =
         context
@@ -401,7 +425,10 @@ final class NodeCommit implements StagedCommit {
     }
   }
 
-  /** Carries the moved homes over to the replacements, and returns the tables that lose some. */
+  /**
+   * Carries the homes of moved keys and values over to the replacements. Returns the tables in
+   * which some rows lose such a move.
+   */
   private List<TableSpec> carryMoves(List<Upload> uploads, List<TableSpec> hidden) {
     List<TableSpec> unmoved = new ArrayList<>();
     for (int i = 0; i < uploads.size(); i++) {
@@ -416,6 +443,10 @@ final class NodeCommit implements StagedCommit {
     return unmoved;
   }
 
+  /**
+   * Describes the hidden table that an upload needs. For a replacement it also checks the right to
+   * change the table, unless the caller lacks that right and only fills an empty table.
+   */
   private DirectoryChanges.Hidden admit(Upload upload, boolean staysOpen) {
     TableSpec table = upload.table();
     return switch (upload.role()) {
@@ -576,6 +607,9 @@ final class NodeCommit implements StagedCommit {
     }
   }
 
+  /**
+   * The table as the directory has it, without the transaction's edits. Throws if it was dropped.
+   */
   private TableSpec stored(TableSpec table) {
     return context
         .directory()

@@ -26,7 +26,9 @@ final class StatementUndo {
 
   private final Transaction transaction;
   private final Waiter waiter;
+  /** See {@code lockMark()}. */
   private final int lockMark;
+  /** How many tables' definitions the transaction depended on before the statement. */
   private final int tableCount;
 
   /** The rows that the present attempt has locked. */
@@ -35,6 +37,10 @@ final class StatementUndo {
   /** The rows that only earlier attempts have locked. */
   private final Set<StoredKey> kept = new HashSet<>();
 
+  /**
+   * Whether a lock request has found that another writer changed rows which the transaction had
+   * read. No further attempt can then succeed.
+   */
   private boolean hasLostLock;
 
   StatementUndo(Transaction transaction, Waiter waiter) {
@@ -50,6 +56,7 @@ final class StatementUndo {
     return lockMark;
   }
 
+  /** Notes the result of an attempt's request to lock these keys. */
   void onLocked(List<PlacedKey> keys, Outcome<LockedRows> outcome) {
     if (outcome instanceof Outcome.Refused<?> refused) {
       hasLostLock |= Refusals.is(Refusals.CHANGED, refused.refusal());
@@ -63,13 +70,15 @@ final class StatementUndo {
     }
   }
 
-  /** Stored locks are never given back. */
+  /**
+   * Call it when the transaction's row locks have become stored locks, which are never given back.
+   */
   void onStored() {
     locked.clear();
     kept.clear();
   }
 
-  /** Returns false if the transaction can't commit any more. */
+  /** Undoes the present attempt. Returns false if the transaction can't commit any more. */
   boolean undo() {
     if (hasLostLock || transaction.rollBackTo(SAVEPOINT).isPresent()) {
       return false;
@@ -81,6 +90,7 @@ final class StatementUndo {
     return true;
   }
 
+  /** Ends the statement, and frees the rows that only its failed attempts have locked. */
   void end() {
     if (transaction.release(SAVEPOINT).isEmpty() && !kept.isEmpty()) {
       unlock(kept::contains);

@@ -4,7 +4,15 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
 
-/** Keeps the checkpoints and the shutdown marker that a restart recovers from. */
+/**
+ * Keeps the checkpoints and the shutdown marker that a restart recovers from. The store reports to
+ * it what happens to the files of its storage engine.
+ *
+ * <p>After a power loss these files can't be trusted, so the store is rebuilt from its last
+ * <b>checkpoint</b>, a verified copy of them, and from the log after that. The log can therefore
+ * only be cut up to the last checkpoint. The <b>shutdown marker</b> is the file that tells a start
+ * whether it may trust the engine's files.
+ */
 public interface RecoveryPoints {
   /** For engines without files. */
   RecoveryPoints NONE =
@@ -28,14 +36,18 @@ public interface RecoveryPoints {
       };
 
   /**
-   * The engine durably holds this metadata, and nothing writes to it until this method returns.
-   * Called by the flusher; an exception stops the store.
+   * The store has flushed its changes from memory. The engine durably holds this metadata, and
+   * nothing writes to it until this method returns, so a checkpoint can be made. Called by the
+   * flusher; an exception stops the store.
    *
    * @param logBytes the size of all entries applied since the store was opened
    */
   void onFlushed(PartitionMetadata metadata, long logBytes);
 
-  /** Like {@link #onFlushed}, but only the engine's files may have changed. */
+  /**
+   * Like {@link #onFlushed}, but after background work such as a merge of runs. The content is the
+   * same as before, and only the engine's files may have changed.
+   */
   default void onMaintained(PartitionMetadata metadata) {}
 
   /**

@@ -45,6 +45,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
   private final ClusterView view;
   private final LoadSamples samples;
   private final Supplier<String> requestIds;
+  /** Converts a directory to its message, and remembers the last result. */
   private final Function<dev.isochrone.placement.Directory, Directory> encoded =
       new LastResult<>(ClusterWire::describe);
 
@@ -76,6 +77,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
   @Override
   public void describe(DescribeRequest request, StreamObserver<DescribeAnswer> observer) {
     DescribeAnswer answer = ClusterWire.toProto(view.describe(request.getKnownVersion()), encoded);
+    // A caller that does not know splits gets a layout with only the original partitions.
     observer.onNext(request.getKnowsSplits() ? answer : SplitWire.withoutSplits(answer));
     observer.onCompleted();
   }

@@ -35,6 +35,7 @@ public final class SteadyClock implements PhysicalClock {
   private record Anchor(long nanos, long millis) {}
 
   private volatile Anchor anchor;
+  /** See {@code isConfirmed}. */
   private volatile boolean confirmed;
   private volatile boolean wrong;
 
@@ -107,7 +108,13 @@ public final class SteadyClock implements PhysicalClock {
     }
   }
 
-  /** Accepts or replaces the time of the wall clock after a comparison with other nodes. */
+  /**
+   * Accepts or replaces the time of the wall clock after a comparison with other nodes. In the
+   * comparison, {@code majority} is how far the time of most nodes is ahead of this wall clock, and
+   * {@code confirmed} says that this clock agrees with at least half of those that were read.
+   * {@code answered} says that any other clock was read, and {@code alone} that the region has no
+   * other node.
+   */
   synchronized void onCompared(ClockComparison comparison) {
     long wallMillis = wall.millis();
     long aheadMillis =

@@ -9,6 +9,7 @@ public enum RequestKind {
   CONDITIONAL_PUT,
   /** A put of some of a row's fields. */
   MERGE,
+  /** A write to a mergeable row, such as an addition to a counter. */
   PATCH,
   DELETE,
   CONDITIONAL_DELETE,

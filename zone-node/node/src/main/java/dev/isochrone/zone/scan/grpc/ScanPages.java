@@ -25,14 +25,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The caller's stream of one scan. It takes pages from one source after the other: first from a
- * {@link ScanCall} or {@link MergeCall}, then from a {@link ScanRelay}. It remembers the last
- * resume token and the number of rows, so that the next source can continue. It counts the scan in
- * the statistics once, when the stream first ends. Thread-safe, but only one source may use it at a
- * time.
+ * {@link ScanCall} or {@link MergeCall}, which this node serves, then from a {@link ScanRelay},
+ * which continues the scan at other nodes. It remembers the last resume token and the number of
+ * rows, so that the next source can continue. It counts the scan in the statistics once, when the
+ * stream first ends. Thread-safe, but only one source may use it at a time.
  */
 final class ScanPages {
   private final ScanRequest request;
+  /** Whether the caller wants documents as encoded bytes, and not as typed fields. */
   private final boolean isPacked;
+  /** Translates stored fields to the columns of SQL; empty if the pages are sent as they are. */
   private final Optional<ShownRows> shown;
   private final ScanRedirects redirects;
   private final RequestStats stats;
@@ -168,6 +170,8 @@ final class ScanPages {
 
   private boolean end(RequestOutcome outcome) {
     boolean isFirst = isEnded.compareAndSet(false, true);
+    // A request with a part reads one partition for a scan in the order of the primary key. The
+    // node that merges the parts counts that scan.
     if (isFirst && request.part().isEmpty()) { // A merge counts for its parts.
       stats.record(RequestKind.SCAN, outcome, startNanos);
     }

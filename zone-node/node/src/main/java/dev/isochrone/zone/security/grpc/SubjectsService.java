@@ -39,8 +39,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Subjects}. Calls of key services block, so they run on one thread with a
- * short queue, which ends when it is idle.
+ * {@code isochrone.v1.Subjects}: creates, erases and lists subjects. A subject's <b>data key</b>
+ * encrypts its rows. The directory has that key only in encrypted form, under a <b>wrapping key</b>
+ * that is kept elsewhere, for example in a key service. An erasure removes the data key from the
+ * directory, and the operator can then destroy the wrapping key.
+ *
+ * <p>Calls of key services block, so they run on one thread with a short queue. The thread ends
+ * when it is idle.
  */
 public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private static final int WAITING_MAX = 16;
@@ -53,6 +58,10 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private final Supplier<Optional<WrappingKeyUri>> regionKey;
   private final LongSupplier random;
   private final ExecutorService executor = Threads.worker("subject-calls", WAITING_MAX);
+  /**
+   * Erases a subject by name, unless the request asks only to forget its key; see {@code
+   * eraseWith}.
+   */
   private volatile Function<String, CompletableFuture<Outcome<SubjectChanged>>> eraser =
       this::forget;
 
@@ -213,6 +222,7 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private void describeWrappingKey(Subject subject, SubjectStatus.Builder status) {
     // For a table that is gone, it is no longer known which regions could hold it, so this region
     // may have needed the key.
+    // The key counts as needed if this node may hold rows of the subject.
     boolean mayHaveHadIt =
         keyring.isNeeded(subject)
             || subject.scopes().stream()

@@ -33,8 +33,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the sequences whose counters this node leads. All nodes of the region draw their values
- * here, so that ids ascend across them. Thread-safe; never blocks.
+ * Serves the sequences whose counters this node leads. A sequence's <b>counter</b> is a stored row,
+ * which nodes advance to reserve values. They offer these values to a <b>pool</b> in the memory of
+ * the counter's leader. All nodes of the region draw their values from that pool, so that ids
+ * ascend across them. Losing a pool only leaves a gap. Thread-safe; never blocks.
  */
 final class SequenceCalls {
   private static final int POOLS_MAX = 10_000;
@@ -43,7 +45,13 @@ final class SequenceCalls {
 
   /**
    * Identifies a period in which no other leader has served a counter, and nothing has given the
-   * counter a reason to jump. Each tenure gets a new, empty pool of values.
+   * counter a reason to jump. Each tenure gets a new, empty pool of values, because the rest of an
+   * old pool could be below values that were drawn since.
+   *
+   * @param epoch changes when the sequence is set to another position
+   * @param lastCut the home version of the latest failover with a cut; 0 if there is none
+   * @param arrival when the leader's replica has last got rows by its start, a split, a merge or a
+   * region's departure
    */
   private record Tenure(
       StoredKey counter,
@@ -91,8 +99,10 @@ final class SequenceCalls {
   }
 
   /**
-   * Waits until the possible heirs of this region have its versions up to a time. It skips regions
-   * that are away or get a copy of all rows, so that they stop no inserts.
+   * Waits until the possible heirs of this region have its versions up to a time. A counter may run
+   * only a bounded distance ahead of them, so that an heir can skip all values whose reservation a
+   * failover has lost. It does not wait for regions that are away or get a copy of all rows, so
+   * that they stop no inserts.
    */
   Step<Reply> awaitHeirs(PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
     Routes routes = homes.routes();

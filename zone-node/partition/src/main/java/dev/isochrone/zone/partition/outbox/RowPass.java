@@ -17,8 +17,13 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * A leader's pass over a partition's rows that puts some of them into the outbox, no faster than
- * peers take them. Used by one thread; blocks on the disk.
+ * A leader's pass over a partition's stored rows, in the order of their keys, that chooses rows to
+ * send to other regions, for example to a peer that needs a copy. Used by one thread; blocks on the
+ * disk.
+ *
+ * <p>The pass only reads. It returns the chosen keys in steps, and the caller has the rows of each
+ * step appended to the outbox. The pass pauses while peers have yet to apply too many of those
+ * rows, so that it fills the outbox no faster than they take them.
  */
 public final class RowPass {
 
@@ -33,7 +38,11 @@ public final class RowPass {
   private static final StoredKeyRange ALL =
       new StoredKeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {-1}));
 
-  /** Rows that were put into the outbox after this sequence. */
+  /**
+   * A step whose rows the peers may not have applied yet.
+   *
+   * @param after the outbox's last sequence when the step was read; its rows come after that
+   */
   private record Sent(long after, long bytes) {}
 
   private final Replica replica;
@@ -54,12 +63,15 @@ public final class RowPass {
   }
 
   /**
-   * Reads the step after a key; empty if the peers must catch up first.
+   * Reads the next step; empty if the peers must catch up first.
    *
+   * @param after the stored key up to which the pass has come; empty at first
    * @param acknowledged the peers have applied the outbox up to this sequence
    */
   public Optional<RowStep> next(Bytes after, long acknowledged) {
     if (acknowledged >= replica.metadata().outbox().last()) {
+      // The peers have the whole outbox, so nothing is outstanding, even if a step has added no
+      // rows.
       outstanding.clear(); // Also rows that were refused, or that apply left out.
     }
     outstanding.removeIf(sent -> sent.after() < acknowledged);

@@ -10,7 +10,11 @@ import java.util.function.Supplier;
 final class ReplayProgress {
   private final Supplier<MemberStatus> log;
 
-  /** The lowest end of the log that was seen, because a new leader may truncate it. */
+  /**
+   * The log index that the replica must apply; {@code MAX_VALUE} until the log is seen with an
+   * entry. It is the lowest end of the log that was seen, because a new leader may truncate the
+   * log.
+   */
   private long endIndex = Long.MAX_VALUE;
 
   private boolean isComplete;

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the other regions how far they have come. */
+/**
+ * Asks the other regions which changes they have received and may still send. A partition's leader
+ * needs that before it removes tombstones, which must stay while any region needs them.
+ */
 @FunctionalInterface
 public interface Survey {
   /**

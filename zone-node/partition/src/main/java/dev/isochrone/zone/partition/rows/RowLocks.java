@@ -4,7 +4,11 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
 
-/** The locks of prepared transactions, as writes meet them. */
+/**
+ * Tells whether a write must wait for a prepared transaction. Between the two phases of its commit,
+ * such a transaction holds locks in the partition. A write that meets one is refused with {@code
+ * LOCKED}, and can be repeated shortly afterwards.
+ */
 @FunctionalInterface
 public interface RowLocks {
   Refusal LOCKED =

@@ -17,7 +17,12 @@ import java.util.Optional;
 
 /**
  * Decides whether an operator may <b>settle</b> a conflict record, that is, write its lost version
- * again or drop it. Pure.
+ * again or drop it. {@code REPLAY} writes it only if the row has not changed since the loss, and
+ * {@code OVERWRITE} in any case. Pure.
+ *
+ * <p>A <b>mergeable</b> row has the policy {@code MERGE}, which combines concurrent writes field by
+ * field. Its record has only the lost values, so a replay is an edit that sets these again, and not
+ * a whole row.
  */
 final class SettlementRules {
   private SettlementRules() {}

@@ -13,17 +13,24 @@ import java.util.TreeMap;
 
 /**
  * Remembers when a replica has last got rows that another partition or region had served: by a move
- * of homes, a departure, a split or merge, or its own start. Thread-safe.
+ * of homes, a region's departure from the cluster, a split or merge, or its own start. Thread-safe.
  *
- * <p>Each time is a closed timestamp that covers the versions of those rows. A transaction uses it,
- * for example, to move its snapshot forward before it reads rows that have arrived.
+ * <p>Each time is a closed timestamp that <b>covers</b> those rows: it is not before any of the
+ * versions with which they have arrived. A transaction uses it, for example, to move its snapshot
+ * forward before it reads rows that have arrived.
+ *
+ * <p>Rows whose home moves arrive with freezes: the freeze of this partition's own log, and those
+ * of its <b>senders</b>, the partitions of other regions that send changes to it. The cursor of
+ * each sender has the last freeze that was received from it.
  */
 public final class RowArrivals {
   private static final int FREEZES_MAX = 1_024;
 
   /**
    * Maps a home version to the last time at which a newer freeze replaced that version, in this log
-   * or in a sender's cursor. Times ascend with the versions.
+   * or in a sender's cursor. Times ascend with the versions. For example, a freeze that goes from 5
+   * to 8 is noted under 5, and may complete the moves of versions 6 to 8. So {@code ofMoves} looks
+   * for the last entry below its version.
    */
   @GuardedBy("this") private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
 
@@ -55,11 +62,16 @@ public final class RowArrivals {
     return latest;
   }
 
+  /** Notes that any row may have just arrived. Also serves for splits, merges and departures. */
   void onStart(HlcTimestamp closed) {
     ofSlots = closed;
     latest = closed;
   }
 
+  /**
+   * Notes what a log entry has brought, by comparing the metadata before and after it. A new {@code
+   * split().since()} means that a split or merge has changed the partition's slots.
+   */
   void onEntry(PartitionMetadata.Parts before, PartitionMetadata.Parts after, HlcTimestamp closed) {
     if (!before.split().since().equals(after.split().since())) {
       onStart(closed); // A child also inherits the departures, which bring it no further rows.

@@ -64,7 +64,10 @@ final class DirectorySpread {
     return awaitOthers(version).thenCompose(any -> awaitHere(() -> version() >= version));
   }
 
-  /** Completes with whether all other nodes have confirmed a version in time. */
+  /**
+   * Completes with whether all other nodes have confirmed a version in time. It leaves out the
+   * regions that don't count because they are failed over.
+   */
   CompletableFuture<Boolean> awaitOthers(long version) {
     AwaitDirectoryRequest request =
         AwaitDirectoryRequest.newBuilder().setGlobalVersion(version).build();

@@ -32,6 +32,11 @@ import java.util.stream.Stream;
  * The checkpoints of a replica on disk: create, verify, publish, restore. Only the holder of the
  * replica's lock may use it, one thread at a time.
  *
+ * <p>A <b>checkpoint</b> is a verified copy of the <b>live</b> store's files at one log position,
+ * from which the store is rebuilt after a power loss. It has the runs, the files of the embedded
+ * database Xodus with all other records, and a <b>manifest</b> that lists the position and the
+ * files. Files that no longer change are hard links to those of the live store.
+ *
  * <p>An unfinished checkpoint is named {@link #NEW} and is ignored. Renaming it publishes it.
  * Therefore published checkpoints are complete, durable, and were verified once.
  */

@@ -21,19 +21,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a replica's store from its live files, or from the last checkpoint after an unclean
- * shutdown. The log after that position is replayed by the replica.
+ * shutdown. A <b>checkpoint</b> is a verified copy of the store at one log position. The replica
+ * replays the log after that position.
  *
  * <p>After a power loss the live files can't be trusted: without a sync per commit, the operating
  * system writes pages in any order, and the engine has no checksum per page, so its root may point
- * to missing pages.
+ * to missing pages. A file, the <b>marker</b>, tells whether they can be trusted: the store was
+ * closed cleanly, or the boot id shows that only the process has ended, and not the kernel. Another
+ * file, the <b>rebuild request</b>, forbids trusting them.
  *
  * <p>A recovery that is interrupted at any point can start again. The marker of untrusted files is
  * deleted first, durably. A new marker is written last, once the replacement is complete and
  * durable. Engine files without a marker are moved or deleted, never read.
  *
  * <p>An error of the disk ends the start, and the next one tries the same files again. Only files
- * whose content is wrong are given up, and they are set aside. A damaged run counts only if another
- * replica can replace it. Otherwise its reads fail, until a {@link StoreSalvage}.
+ * whose content is wrong are given up, and they are set aside. A damaged run is a reason to give
+ * files up only if another replica can replace them. Otherwise the store opens, and the reads of
+ * that run fail, until a {@link StoreSalvage}.
  */
 public final class StoreRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
@@ -215,9 +219,11 @@ public final class StoreRecovery {
 
   /**
    * Verifies a checkpoint, and throws if it must be given up. Its runs are checked only if another
-   * replica can replace them. A wrong digest over intact blocks is tolerated, unless a rebuild was
-   * requested: a fault of the software gives it to all replicas, which would all give up their
-   * rows.
+   * replica can replace them.
+   *
+   * <p>The runs' blocks may be intact, but not match the <b>digest</b>, the sum of checksums that
+   * the partition expects. That is tolerated unless a rebuild was requested, because a fault of the
+   * software gives the wrong digest to all replicas, which would all give up their rows.
    */
   private void verify(Path checkpoint) throws IOException {
     if (isReplaceable.getAsBoolean()) {

@@ -6,12 +6,16 @@ import java.util.List;
 
 /**
  * The period that some entries of history cover, such as those of a block or a segment. Readers use
- * it to skip what can't concern their time.
+ * it to skip what can't concern their time. Each entry names two versions of a row: an old one, and
+ * the greater one that has replaced it.
  *
- * @param earliest the least {@link OldVersion#arrivedAt} of the entries
- * @param latest the greatest {@link OldVersion#changedAt} of the entries
+ * @param earliest the least {@link OldVersion#arrivedAt} of the entries, which is the time of the
+ * version that reached this replica second: usually the greater one
+ * @param latest the greatest {@link OldVersion#changedAt} of the entries, which is the later of the
+ * two versions' stamps
  */
 record Span(HlcTimestamp earliest, HlcTimestamp latest) {
+  /** The span of no entries. Its bounds are reversed, so that a join with it changes nothing. */
   static final Span EMPTY = new Span(HlcTimestamp.MAX, HlcTimestamp.MIN);
 
   static Span of(List<OldVersion> entries) {

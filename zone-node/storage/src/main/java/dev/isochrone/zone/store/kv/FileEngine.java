@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** An engine whose content is files that can be copied. */
+/** A storage engine whose content is files that can be copied, for example into a checkpoint. */
 public interface FileEngine extends KvEngine {
   /** The suffix of the files of runs, which have the rows. These files never change. */
   String RUN_SUFFIX = ".run";

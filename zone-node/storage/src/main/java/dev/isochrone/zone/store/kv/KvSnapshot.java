@@ -12,8 +12,12 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * A consistent view of all stores of an engine between two batches. Not thread-safe. Close it soon:
- * the engine can't reclaim the space of data that a snapshot still sees.
+ * A consistent view of all column families of a storage engine, between two batches of writes. A
+ * <b>column family</b> is one of the engine's sorted maps. A row's entry has the row's stored key
+ * followed by its version as its key. Not thread-safe.
+ *
+ * <p>Close the snapshot soon: the engine can't reclaim the space of data that a snapshot still
+ * sees.
  */
 public interface KvSnapshot extends AutoCloseable {
   Optional<Bytes> get(ColumnFamily family, Bytes key);

@@ -17,7 +17,10 @@ public final class StoreException extends RuntimeException {
   public enum Problem {
     /** The content is not what was written. */
     DAMAGED,
-    /** All blocks of the runs are intact, but they do not match the digest. */
+    /**
+     * All blocks of the runs are intact, but they do not match the digest, the sum of checksums
+     * that the partition expects.
+     */
     MISMATCH,
     /** Written by a newer release. */
     NEWER_FORMAT,

@@ -82,6 +82,7 @@ public final class ConflictLog {
 
   /** Whether a row has any record. */
   public boolean hasAny(StoredKey key) {
+    // The least id of this row, because no stamp is lower. The first record after it decides.
     ConflictId beforeAll = new ConflictId(key, new Stamp(HlcTimestamp.MIN, new Origin(1)));
     return list(key.tableId(), Optional.of(beforeAll), 1).stream()
         .anyMatch(conflict -> conflict.id().key().equals(key));

@@ -11,7 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The keyspaces of a store. Its other column families hold metadata. */
+/**
+ * The keyspaces of a store. A <b>keyspace</b> is one kind of stored record, such as rows or write
+ * sessions, in a column family of its own. The store's other column families hold metadata.
+ *
+ * <p>Verification, state transfers, splits and merges treat all keyspaces alike. For example, a
+ * split asks {@code goesWith} whether the partition that takes some rows also needs an entry.
+ */
 public final class Keyspaces {
   public static final Keyspace ROWS = new Rows();
   public static final ConflictKeyspace CONFLICTS = new ConflictKeyspace();

@@ -17,9 +17,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Removes dropped tables from a list of runs. It reads only a few of their entries, and writes
- * little, because operators drop tables when a disk is full. What happens to a stack of runs
- * depends on how much of it belongs to these tables:
+ * Removes dropped tables from a store's list of runs. It reads only a few of their entries, and
+ * writes little, because operators drop tables when a disk is full.
+ *
+ * <p>The list divides the keys into ranges, and the runs of one range are a <b>stack</b>. The list
+ * also names the <b>cleared</b> tables, whose remaining entries it hides from readers. What happens
+ * to a stack depends on how much of it belongs to the dropped tables:
  *
  * <pre>
  *   share of the tables in a stack   the stack
@@ -94,6 +97,11 @@ final class TableRemoval {
                 list.scan(range.lowerEndpoint(), range.upperEndpoint(), ScanDirection.ASCENDING)));
   }
 
+  /**
+   * Takes entries of about {@code bytesMax} from the iterator, and returns their deletions, which
+   * are entries with empty values. If the iterator has more, the stack has more than "a few
+   * entries".
+   */
   private static List<KvEntry> deleteFirst(Iterator<KvEntry> entries, long bytesMax) {
     List<KvEntry> deletions = new ArrayList<>();
     for (long bytes = 0; bytes < bytesMax && entries.hasNext(); ) {
