@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts answers to reads, writes and session requests to and from protobuf. An answer's session
- * token covers the answer, and what the session has {@code seen} before.
+ * Converts answers to reads, writes and session requests to and from protobuf.
+ *
+ * <p>An answer carries a <b>session token</b>, which sums up the versions that the caller has
+ * written and read, so that its later reads can be at least as new. The parameter {@code seen} is
+ * the session's token before this answer; the answer's token covers both.
  */
 public final class AnswerWire {
   private static final FieldPath SIBLING = FieldPath.of("sibling");
@@ -68,9 +71,10 @@ public final class AnswerWire {
   /**
    * Converts the result of a read.
    *
-   * @param packed whether the caller requested packed documents
+   * @param packed whether the caller requested each document as encoded bytes, and not as typed
+   * fields of protobuf
    * @throws IllegalStateException a stored document can't be encoded; writes are validated, so this
-   *     is an error of the server
+   * is an error of the server
    */
   public static GetAnswer toGet(ReadAnswer answer, boolean packed, SessionToken seen) {
     return toGet(answer, packed, header(answer.header(), seen.after(answer)));

@@ -81,7 +81,10 @@ final class FailoverCall<Q, A, V> {
     return send(servers);
   }
 
-  /** Whether a server was not ready, or named another one. Call it after the result. */
+  /**
+   * Whether a server was not ready, or named another one, so that a later call may succeed. Call it
+   * after the result.
+   */
   boolean wasAnyBehind() {
     return refusals.contains(RefusalCode.NOT_READY) || refusals.contains(RefusalCode.NOT_LEADER);
   }

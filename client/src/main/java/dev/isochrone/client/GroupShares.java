@@ -14,16 +14,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Decides which shards of a consumer group one member takes. Not thread-safe.
+ * Decides which shards of a consumer group one member takes. The members of a group read one feed
+ * together, which is divided into numbered <b>shards</b> for that. Not thread-safe.
  *
- * <p>A member shows that it lives by rewriting its row. It counts as silent once this member has
- * seen the same version of that row for {@code SILENCE_MAX}, so no clocks are compared. The shards
- * are dealt out in turn to the living members, in the order of their keys. Members can disagree for
- * a moment; then only one of them can commit a batch.
+ * <p>Each member has a row, and shows that it lives by rewriting that row. It counts as silent once
+ * this member has seen the same version of that row for {@code SILENCE_MAX}, so no clocks are
+ * compared. The shards are dealt out in turn to the living members, in the order of their keys.
+ * Members can disagree for a moment, so that two take the same shard; then only one of them can
+ * commit a batch.
  */
 final class GroupShares {
   static final Duration SILENCE_MAX = Duration.ofSeconds(6);
 
+  /**
+   * A member's last sign of life: the version of its row, and when it counts as silent without a
+   * newer one.
+   */
   private record Sign(Version version, TimeLimit expiry) {}
 
   private final Key self;

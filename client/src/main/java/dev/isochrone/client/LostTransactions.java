@@ -32,7 +32,11 @@ public final class LostTransactions {
     this.client = client;
   }
 
-  /** The next transactions after an id, or the oldest ones after "". Empty at the end. */
+  /**
+   * Returns the next transactions after an id, or the oldest ones after "". Empty at the end.
+   *
+   * @param withSettled whether to include those that were already replayed or dropped
+   */
   public List<LostTransaction> list(String after, boolean withSettled)
       throws RefusedException, InterruptedException {
     var request = ListLostRequest.newBuilder().setAfter(after).setWithSettled(withSettled).build();

@@ -75,6 +75,7 @@ public final class Transaction implements AutoCloseable {
   private final GatewayConnection gateway;
   private final int attempt;
   private final List<Statement> unsent = new ArrayList<>();
+  /** The sessions of the written tables. They get the token of the commit. */
   private final Set<Session> sessions = new HashSet<>();
   private int unsentBytes;
   private WriteConcern concern = WriteConcern.HOME;
@@ -425,7 +426,8 @@ public final class Transaction implements AutoCloseable {
         failure == refused
             && (refusal.kind() == RefusalKind.READ_AGAIN || GatewayConnection.isTemporary(refusal))
             && refusal.code() != RefusalCode.NOT_TRUSTED;
-    // The first repetition needs no pause, because it waits for its locks.
+    // The first repetition needs no pause. A repetition locks all its rows, so it waits for the
+    // other transaction at those locks.
     Duration backoff = dispatcher.jitter(Duration.ofMillis((1L << Math.min(attempt - 1, 8)) - 1));
     if (!isRepeatable || !dispatcher.pause(backoff.plus(refusal.retryAfter()), deadline)) {
       throw failure;
@@ -472,6 +474,10 @@ public final class Transaction implements AutoCloseable {
     throw refuse(RefusalWire.fromProto(answer.getRefused()), isFatal);
   }
 
+  /**
+   * Notes a row that a statement will name, from which the connection chooses its gateway. Returns
+   * the row's complete key.
+   */
   private KeyForm route(Table table, KeyForm key) throws RefusedException {
     KeyForm complete = gateway.route(table.name(), key);
     requireResident(table);

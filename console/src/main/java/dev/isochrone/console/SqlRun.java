@@ -17,8 +17,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the editor's text like one simple query of PostgreSQL's protocol, in a session of its own.
- * Until the user has confirmed, the session can't write.
+ * Runs the text of the console's SQL editor like one simple query of PostgreSQL's protocol, in a
+ * session of its own. As the session's {@code Client}, it collects the rows and notices for the
+ * browser.
+ *
+ * <p>Until the user has confirmed, the session can't write. A text that tries to write then fails
+ * with {@code needsConfirmation}, so that the user can confirm it and run it again.
  */
 final class SqlRun implements Client {
   private static final int ROWS_MAX = 1_000;
@@ -47,6 +51,8 @@ final class SqlRun implements Client {
       boolean needsConfirmation) {}
 
   /**
+   * The result of one statement, with at most {@code ROWS_MAX} rows.
+   *
    * @param tag such as {@code INSERT 0 1}; empty if the statement has more rows than these
    */
   record Result(List<Heading> columns, List<List<@Nullable String>> rows, Optional<String> tag) {}

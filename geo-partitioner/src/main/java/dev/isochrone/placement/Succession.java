@@ -21,12 +21,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Computes the new homes for the rows of a region that leaves the cluster. No other row changes its
- * home. All methods are pure functions.
+ * Computes the new homes for the rows of a region that leaves the cluster (<b>departs</b>). No
+ * other row changes its home. All methods are pure functions.
  *
- * <p>A rule by hash or by location <b>spreads</b> the rows: it drops the region, and each row goes
- * to one of the rule's remaining regions. Under any other rule, all rows go to one region, the
- * <b>heir</b>.
+ * <p>A table's <b>rule</b> gives each row its home. A rule by hash or by location <b>spreads</b>
+ * the rows: it drops the region, and each row goes to one of the rule's remaining regions. Under
+ * any other rule, all rows go to one region, the <b>heir</b>.
  */
 public final class Succession {
 
@@ -107,8 +107,9 @@ public final class Succession {
 
   /**
    * The table with a home rule that does not name the region. Rules by hash and by location spread
-   * the region's rows over their other regions, if they have any. A rule by region column stays as
-   * it is, so the region's rows need a moved home.
+   * the region's rows over their other regions, if they have any. A rule that reads the region's
+   * name from a column of the row stays as it is, so the directory must move the home of the
+   * region's rows separately.
    */
   public static TableSpec without(TableSpec table, Region region, Region heir) {
     return table.with(table.placement().withRule(without(table.placement().rule(), region, heir)));
@@ -134,8 +135,9 @@ public final class Succession {
   }
 
   /**
-   * Whether a relocation has given the row another home than the writer, and that home's holders
-   * lack the writer or differ from the holders of the writer's own rows.
+   * Whether a relocation has taken the row from its writer. That is so if the row's home is another
+   * region now, and either the writer does not store that home's rows, or the two homes have
+   * different holders.
    */
   private static boolean hasLeft(Directory directory, StoredKey key, Region writer) {
     return directory

@@ -19,8 +19,8 @@ public sealed interface TickResult {
      */
     AHEAD_OF_WALL,
     /**
-     * The persisted bound was not extended in time. {@code millisAhead} says how far the reading
-     * would have been above it.
+     * The clock issues no reading above a bound that is stored on disk, and that bound was not
+     * extended in time. {@code millisAhead} says how far the reading would have been above it.
      */
     BEYOND_BOUND,
     /** The clock was closed and issues no more readings. {@code millisAhead} is 0. */

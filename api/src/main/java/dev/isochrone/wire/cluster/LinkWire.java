@@ -17,7 +17,11 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Converts the status of links and the requests to pause them to and from protobuf. */
+/**
+ * Converts to and from protobuf: the status of links, the requests to pause them, and the requests
+ * to <b>accept a loss</b>, by which an operator lets replication continue although a region has
+ * lost changes.
+ */
 public final class LinkWire {
   private LinkWire() {}
 

@@ -15,8 +15,9 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Decides whether a certificate of a trusted authority belongs to a server of the cluster. Its
- * purposes alone don't tell: cert-manager gives clients none by default, which means all, and Vault
- * gives them those of servers. Thread-safe.
+ * purposes (extended key usages) alone don't tell. The tool cert-manager by default gives a
+ * client's certificate no purposes, which allows all, and Vault gives it the purposes of a server.
+ * Thread-safe.
  *
  * <p>So a server's certificate needs the purpose serverAuth, and one more proof: a serial number
  * from {@code isochrone cert} ({@link SerialNumbers}), or one of the configured names of servers,
@@ -42,6 +43,10 @@ final class ServerRecognition {
     this.areAuthoritiesSeparate = areAuthoritiesSeparate;
   }
 
+  /**
+   * The pattern for a configured name, in which {@code *} stands for any text without a dot or
+   * slash.
+   */
   private static Pattern pattern(String name) {
     return Pattern.compile(
         Arrays.stream(name.split("\\*", -1))

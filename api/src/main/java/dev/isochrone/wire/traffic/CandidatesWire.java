@@ -14,7 +14,11 @@ import dev.isochrone.wire.traffic.Candidates.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Converts {@link Candidates}, the rows that may follow their users, to and from protobuf. */
+/**
+ * Converts {@link Candidates} to and from protobuf. A candidate is a set of rows that are mostly
+ * written from another region than their home, in a table whose rows follow their users. Its
+ * verdict says whether the controllers move the rows there.
+ */
 public final class CandidatesWire {
   private CandidatesWire() {}
 

@@ -3,7 +3,8 @@ package dev.isochrone.wire.traffic;
 import dev.isochrone.model.table.TableName;
 
 /**
- * The requests for one row, or for the rows of one partition key.
+ * The rate of requests for one row, or for the rows of one partition key, in a report of the
+ * busiest keys.
  *
  * @param key as text, such as {@code FR/2996944}
  */

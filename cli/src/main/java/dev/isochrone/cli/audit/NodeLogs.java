@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Downloads the logs of running nodes through a verifier, and remembers which did not answer. */
+/**
+ * Downloads the audit logs of running nodes, and remembers which nodes did not answer. Each line
+ * passes through a verifier, which checks the chain of hashes that links a node's records.
+ */
 final class NodeLogs {
   /** Takes each line of a node's log. */
   interface LineConsumer {

@@ -14,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the removal of a region means for tables that need copies or heirs in other regions.
+ * What the removal of a region means for tables that need copies or heirs in other regions. The
+ * command line shows these warnings to the operator.
  *
- * @param allRowsLost no other region has any of the lost region's rows of these tables
+ * @param allRowsLost the region is lost, and no other region has any of its rows of these tables
  * @param fewerCopies these tables ask for more copies than regions remain
- * @param withoutHeir these tables must survive a region, and no possible heir remains
+ * @param withoutHeir these tables must survive the loss of a region, and no possible heir remains
  */
 record CopyWarnings(
     Region region,
@@ -30,6 +31,7 @@ record CopyWarnings(
    */
   static CopyWarnings of(Directory directory, RemovalOrder order) {
     Region region = order.region();
+    // Leaves out the sealed regions: those that are lost or removed already.
     List<Region> others =
         directory.regions().keySet().stream()
             .filter(other -> !other.equals(region))

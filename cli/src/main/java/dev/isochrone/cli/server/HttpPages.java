@@ -33,8 +33,9 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
     Map<String, HttpPage> pages =
         new HashMap<>(pages(node.metrics()::metrics, node.metrics()::ready));
     NodeId self = node.frontEnd().self().id();
-    // The page for gRPC does not ask whether the node has its region lease: clients of gRPC find
-    // the heirs by themselves, and commands must work without leases.
+    // Load balancers ask these two pages whether to send clients to this node. The page for gRPC
+    // does not ask whether the node has its region lease: clients of gRPC find the heirs by
+    // themselves, and commands must work without leases.
     pages.put("/balancer/grpc", () -> node.metrics().balancer(self));
     pages.put(
         "/balancer",

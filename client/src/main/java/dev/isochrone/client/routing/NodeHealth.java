@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * What a client knows of one node from its own gets: how long they take, and whether the node's
- * circuit breaker is open. Times are those of the client's ticker. Thread-safe.
+ * circuit breaker is open, so that the client avoids the node. Times are those of the client's
+ * ticker. Thread-safe.
  *
  * <pre>
  * state   event                      next
@@ -48,6 +49,10 @@ public final class NodeHealth {
     waiting--;
   }
 
+  /**
+   * Notes how long an answered get has taken. It does not change the breaker; {@code onSuccess} and
+   * {@code onFailure} do.
+   */
   public synchronized void onAnswered(long nanos) {
     boolean isFirst = meanNanos == 0 || isOld;
     deviationNanos =

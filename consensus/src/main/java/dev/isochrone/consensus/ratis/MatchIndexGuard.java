@@ -47,8 +47,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 final class MatchIndexGuard implements ServerInterceptor {
+  /** An index before the first entry: no entry is known to match. */
   private static final long NOTHING = -1;
 
+  /**
+   * Finds this node's member of a Raft group, which Ratis calls a division. A <b>state</b>, which
+   * such a member may have to install, is Raft's snapshot.
+   */
   private final Divisions divisions;
 
   MatchIndexGuard(Divisions divisions) {

@@ -40,8 +40,8 @@ public record StoredKeyRange(Bytes from, Bytes to) {
   }
 
   /**
-   * The rows of all slots whose key begins with these components, ordered by tuple. It has no
-   * chunks.
+   * The rows of all slots whose key begins with these components, ordered by tuple. The range
+   * leaves out <b>chunks</b>, the further rows that hold the pieces of large values.
    *
    * @param prefix encoded by {@link KeyTuple}; empty for the whole table
    */

@@ -3,13 +3,20 @@ package dev.isochrone.model.row;
 import java.util.List;
 import java.util.Optional;
 
-/** Why a version was written. The numbers are part of stored records and are never reused. */
+/**
+ * Why a version of a row was written. The numbers are part of stored records and are never reused.
+ */
 public enum Cause {
   WRITE(1),
+  /** A write of a transaction that has committed in two phases. */
   TRANSACTION(2),
+  /** The record that contains the siblings of a multi-master row. */
   MERGE(3),
+  /** An operator has written a lost version again. */
   OPERATOR(4),
+  /** After a failover, the heir has written the row again, so that it wins over a late write. */
   RE_HOME(5),
+  /** No code writes this cause. */
   ADOPTED_TENTATIVE(6),
   /** A deletion that also hides the earlier versions, and removes the conflict records. */
   ERASURE(7),

@@ -54,7 +54,10 @@ public record FollowUsers(
 
   /** The rows that move together. */
   public enum Unit {
-    /** All rows with one home value; one partition key if the rule has no single column. */
+    /**
+     * All rows with the same value in the column that decides their home, such as all rows of
+     * {@code DE}. If no single column decides it, the rows of one partition key.
+     */
     HOME_VALUE(1),
     PARTITION_KEY(2);
 

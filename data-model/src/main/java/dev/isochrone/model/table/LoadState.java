@@ -11,20 +11,21 @@ import java.util.Optional;
  * The part of a table's directory entry that loads and staged commits maintain: the operation that
  * is under way, and what earlier ones have left. Both kinds of operation close tables to other
  * writers, fill hidden tables, which no reader sees, and then publish these in one change of the
- * directory.
+ * directory. The <b>old table</b> is the existing table that the operation changes or replaces.
  *
  * <p>For example, a migration updates all rows of {@code orders}. Then {@code orders} and the
  * hidden table with its patch both have an {@code Open} with the role {@code PATCH}. The
  * publication removes that from {@code orders}, and adds a {@code Span}.
  *
- * @param firstId the id that the table had before its first load, or that SQL reserved for it; 0 if
- * that is its present id
+ * @param firstId the id that stays when a load replaces the table by one with a new id. It is the
+ * id that the table had before its first load, or that SQL reserved for it; 0 if that is its
+ * present id
  * @param loadedAt the time from which on the table has all rows of its load
  * @param open the load or staged commit that is under way; an old table and its hidden table have
  * the same value
  * @param patches when patches were applied within the window of history, the oldest first
  * @param hasLostMoves whether this table has replaced another table, and lacks some of that table's
- * moved homes
+ * moved homes: the directory's entries for rows that were moved to another home
  */
 public record LoadState(
     int firstId,

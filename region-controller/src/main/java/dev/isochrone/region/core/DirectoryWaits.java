@@ -27,7 +27,8 @@ public final class DirectoryWaits implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * The versions of both directories.
+   * The versions of the two directories that a controller has: the global one, and that of its own
+   * region.
    *
    * @param global 0 if unknown
    * @param region 0 if unknown
@@ -79,7 +80,10 @@ public final class DirectoryWaits implements AutoCloseable {
     return wait.end();
   }
 
-  /** Ends the waits whose time has come. */
+  /**
+   * Ends the waits whose version has arrived or whose time is over, but at most {@code ANSWERS_MAX}
+   * in one call.
+   */
   public void check() {
     if (waits.isEmpty()) {
       return;

@@ -8,7 +8,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The staged commits that have not ended. At most one has decided on new definitions. */
+/**
+ * The staged commits that have not ended, as the directory lists them. A commit is first
+ * <b>decided</b>, after which it can't be rolled back, and later <b>published</b>, which makes it
+ * visible. At most one of these commits has decided on new definitions of tables.
+ */
 public record OpenCommits(SortedMap<String, OpenCommit> byId) {
   public static final OpenCommits NONE = new OpenCommits(new TreeMap<>());
 
@@ -46,7 +50,10 @@ public record OpenCommits(SortedMap<String, OpenCommit> byId) {
     return findDefinitions().map(any -> BUSY);
   }
 
-  /** Refuses a state in which the decided definitions could not be published. */
+  /**
+   * Refuses a new state of the directory in which the decided definitions could no longer be
+   * published, because their commit must not fail.
+   */
   Optional<Refusal> checkPublishable(GlobalDirectoryState state) {
     return findDefinitions().filter(decided -> !decided.canBePublishedIn(state)).map(any -> BUSY);
   }

@@ -19,8 +19,14 @@ public sealed interface RulingCommand extends GlobalDirectoryCommand.Feature {
 
   /**
    * Records a ruling, unless the transaction has one, or may have had one that the directory has
-   * forgotten. That is possible if any ruling was dropped since the proposer last asked, or if the
-   * directory was restored, which shows as a jump of the home version.
+   * forgotten. That is possible in two cases:
+   *
+   * <ul>
+   * <li>Any ruling was dropped since the proposer last asked. The directory counts its drops, and
+   * the proposal has the count that the proposer knew.
+   * <li>The directory was restored, which shows as a jump of the home version by {@code
+   * SKIPPED_VERSIONS}.
+   * </ul>
    */
   record Propose(Ruling.Proposal proposal) implements RulingCommand {
     @Override
@@ -48,7 +54,10 @@ public sealed interface RulingCommand extends GlobalDirectoryCommand.Feature {
     }
   }
 
-  /** Removes the ruling of a transaction that its primary has ended. */
+  /**
+   * Removes the ruling of a transaction that its primary, the participant that commits first, has
+   * ended.
+   */
   record Drop(TransactionId id) implements RulingCommand {
     @Override
     public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {

@@ -70,6 +70,8 @@ public final class DirectorySeat<C, S> {
       List<Member> founders,
       Generation latest)
       throws IOException {
+    // The disk notes each generation that it joins, but not the first one if it is a founder of
+    // that.
     Optional<Generation> noted = groups.disk().generation(name);
     Generation own = noted.orElse(Generation.FIRST);
     Generation generation = latest.compareTo(own) > 0 ? latest : own;
@@ -122,6 +124,7 @@ public final class DirectorySeat<C, S> {
     } else {
       role = isReverted ? Role.REVERTED : Role.LEADER;
     }
+    // A leader counts as a voter while the group's members are changing.
     List<NodeId> members = group.members().stream().map(it -> new NodeId(it.id().name())).toList();
     return new Seat(disk.member(), role, generation, group.term(), members);
   }
@@ -164,6 +167,7 @@ public final class DirectorySeat<C, S> {
    * Founds the next generation, with this disk as the only member. No server sees it before the
    * directory is in its log, so a crash leaves the former generation.
    *
+   * @param restore the command that turns an empty directory into the restored one
    * @param versions reads the version of a directory
    */
   public void found(C restore, ToLongFunction<S> versions) throws IOException {

@@ -128,6 +128,7 @@ public final class LogSpreading {
       Function<List<PartitionEntry>, List<Candidate>> candidates) {
     Optional<Candidate> best = Optional.empty();
     for (PartitionEntry partition : region.layout().partitions()) {
+      // A log has the id of one of its partitions, so this visits each log once.
       if (partition.log() == partition.id()) {
         for (Candidate next : candidates.apply(region.layout().sharing(partition.log()))) {
           best = best.filter(known -> known.gain() >= next.gain()).or(() -> Optional.of(next));

@@ -10,8 +10,11 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface SplitCalls {
   /**
-   * Keeps a replica from preparing transactions for some seconds. Only the leader succeeds, once
-   * the partition has no prepare left.
+   * Keeps a replica from preparing transactions for some seconds, because a partition gives no
+   * slots away while it has a prepared transaction. Only the leader succeeds, once the partition
+   * has no prepare left.
+   *
+   * @return empty on success
    */
   CompletableFuture<Optional<Refusal>> pausePrepares(
       ClusterId cluster, NodeEntry node, int partition);

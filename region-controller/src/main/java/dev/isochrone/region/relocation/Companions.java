@@ -20,8 +20,13 @@ import java.util.stream.Stream;
 
 /**
  * Finds the tables that a relocation takes along with the table that it names: its indexes and
- * sequences and, if rows leave their domain, the tables that foreign keys connect, because no
- * transaction spans two domains. Pure functions.
+ * sequences and, if rows leave their residency domain, the tables that foreign keys connect,
+ * because no transaction spans two domains. Pure functions.
+ *
+ * <p>A table's <b>rule</b> gives each row its home, for example by the value of a <b>home
+ * column</b>: {@code DE} to eu-west. An order changes a rule, or moves a <b>scope</b> ({@code
+ * OfScope}): a set of rows, such as those with one such value, or with one partition key. The scope
+ * of {@code DE} has that value as its name; the scope of a single key has no name.
  */
 record Companions(GlobalDirectoryState state, TableSpec table) {
   private static final String BY_HAND =

@@ -11,8 +11,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A step of a relocation. A repetition changes nothing, except that a {@code Begin} which is
- * repeated after the end starts another relocation.
+ * A command with which the controllers take a relocation one step further in the directory. A
+ * relocation passes the stages {@code COPY} (the homes send their rows to the next holders), {@code
+ * SWITCH} (the new placement is in force), {@code DRAIN} (former holders still get the last writes)
+ * and {@code FORGET} (they remove their rows).
+ *
+ * <p>A repetition of a command changes nothing, except that a {@code Begin} which is repeated after
+ * the end starts another relocation.
  */
 public sealed interface RelocationCommand extends GlobalDirectoryCommand.Feature {
   @Override
@@ -39,12 +44,13 @@ public sealed interface RelocationCommand extends GlobalDirectoryCommand.Feature
   record Begin(RelocationOrder order) implements RelocationCommand {}
 
   /**
-   * Ends the stage that began at this home version.
+   * Ends the stage that began at this home version. It has no effect if the relocation is in
+   * another stage by now.
    *
    * @param time for the history of homes; stored in milliseconds
    */
   record Advance(int homeVersion, Instant time) implements RelocationCommand {}
 
-  /** Gives the relocation up, unless it has switched. */
+  /** Gives the relocation up, unless it has reached the stage {@code SWITCH}. */
   record Cancel(int id) implements RelocationCommand {}
 }

@@ -135,6 +135,7 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
 
   /**
    * The controllers in the group, without those that this member has found silent as the leader.
+   * The group's members are named after the controllers' disks, which {@code DiskName} translates.
    */
   public List<NodeId> answeringMembers() {
     Set<MemberId> silent =

@@ -36,6 +36,11 @@ import org.slf4j.LoggerFactory;
  * Watches staged commits on the leader of the global directory. The gateway of a commit renews it
  * with each call, and asks here whether its fence has ended. Thread-safe; never blocks.
  *
+ * <p>A commit is first <b>undecided</b>, and can be rolled back. Once it is <b>decided</b>, a node
+ * applies its patches. It is then <b>sealed</b>: all rows are written, and strong reads wait.
+ * Finally it is <b>published</b>, which makes it visible. An <b>obstacle</b> is the reason why its
+ * fence has not ended yet.
+ *
  * <p>If a gateway is silent for 15 seconds, an undecided commit is rolled back. A decided one must
  * end: another node takes over if patches remain to be applied, and otherwise this driver seals and
  * publishes the commit itself.
@@ -62,6 +67,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   private final FreezeSurvey survey;
   private final Ticker ticker;
   private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+  /** When {@code attemptAll} last ran, to notice a pause of this process. */
   private final AtomicLong lastRoundNanos = new AtomicLong();
 
   public CommitDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
@@ -142,7 +148,11 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
         .next();
   }
 
-  /** A decided commit waits only for regions that get its patches, or could serve replaced rows. */
+  /**
+   * A decided commit waits only for regions that get its patches, or could serve replaced rows. It
+   * does not wait for a replaced table that is <b>stranded</b>: a failover has found no heir for
+   * some of its rows.
+   */
   private static boolean isFencedAfterDecision(GlobalDirectoryState state, TableSpec table) {
     Role role = table.role().orElseThrow();
     return role == Role.PATCH

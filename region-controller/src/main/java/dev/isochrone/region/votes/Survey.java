@@ -11,7 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The answers of the cluster's controllers to one round of questions.
+ * The answers of the cluster's controllers to one round of questions about their places
+ * (<b>seats</b>) in the Raft groups of the directories. For each directory, an {@code Electorate}
+ * concludes from these answers whether its group has a majority.
  *
  * @param controllers those that stay in the cluster, with their regions
  * @param reports the answers, by controller

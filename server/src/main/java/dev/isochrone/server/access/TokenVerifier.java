@@ -14,7 +14,10 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Verifies tokens of users and of the OpenID provider. Thread-safe; never blocks. */
+/**
+ * Verifies bearer tokens: those that a login to this cluster has returned, and those of the OpenID
+ * provider. Thread-safe; never blocks.
+ */
 final class TokenVerifier {
   /**
    * How long a verified token is remembered, because checking a signature takes up to a
@@ -40,6 +43,10 @@ final class TokenVerifier {
             .build();
   }
 
+  /**
+   * Returns the identity that a token proves. A remembered result does not count once the user's
+   * password has changed, because that makes the user's earlier tokens invalid.
+   */
   Outcome<Proof> verify(String token, AccessPolicy policy, long nowMillis) {
     Proof proof = verified.getIfPresent(token);
     if (proof == null || !proof.isCurrentIn(policy)) {

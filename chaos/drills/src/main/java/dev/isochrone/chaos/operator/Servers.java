@@ -29,6 +29,11 @@ import java.util.function.Predicate;
  * Injects and ends the faults of one round of the random operator, and remembers what it has done
  * to each server. So it can tell a server that was killed from one that has crashed.
  *
+ * <p>The random operator is a drill that plays several overlapping <b>stories</b> in each round. A
+ * story is a sequence of commands and faults. Each of its steps has a verb, such as kill, pause or
+ * cut (of the network), and an <b>object</b>: the name of a server, of a region, or of a region's
+ * nodes.
+ *
  * <p>Faults of several stories may hit the same server: it runs again when the last of them has
  * ended. Thread-safe.
  */
@@ -48,6 +53,7 @@ final class Servers {
    */
   private final Set<String> reverted = new TreeSet<>();
 
+  /** The nodes that {@code discard} has ended for good. */
   private final Set<String> discarded = new TreeSet<>();
 
   /**
@@ -59,7 +65,9 @@ final class Servers {
       Object owner, Step step, List<String> servers, ProxyNetwork.InjectedFault network) {}
 
   /**
-   * @param wide the region that never leaves
+   * Begins without faults.
+   *
+   * @param wide the region with three replicas of each partition, which never leaves
    */
   Servers(Deployment deployment, Region wide) {
     this.deployment = deployment;
@@ -105,6 +113,7 @@ final class Servers {
     return ending;
   }
 
+  /** Pauses the servers and copies their disks, for a later {@code revertDisks}. */
   synchronized void copyDisks(String object) throws IOException {
     List<String> servers = resolve(object);
     deployment.suspend(servers);
@@ -117,6 +126,7 @@ final class Servers {
     }
   }
 
+  /** Restarts the servers on the older copies of their disks that {@code copyDisks} has made. */
   synchronized void revertDisks(String object) throws IOException, InterruptedException {
     List<String> servers = resolve(object);
     kill(servers);
@@ -166,7 +176,7 @@ final class Servers {
     start(servers);
   }
 
-  /** Starts the servers whose kill has ended, except those of forgotten regions. */
+  /** Starts the servers whose kill has ended, except those of regions that are lost or removed. */
   synchronized List<String> startStopped(Directory directory) throws IOException {
     List<String> servers =
         names(server ->

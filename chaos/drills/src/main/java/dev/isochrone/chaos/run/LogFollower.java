@@ -34,7 +34,8 @@ final class LogFollower {
       input.seek(position);
       input.readFully(bytes);
     }
-    // One character for each byte, so that the position stays right. Steps are ASCII.
+    // One character for each byte, so that the position stays right. The log lines that drills look
+    // for are ASCII.
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     int end = text.lastIndexOf('\n') + 1;
     int length = end == 0 && bytes.length == READ_BYTES_MAX ? bytes.length : end;

@@ -24,8 +24,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Inserts rows that are never changed; their homes are distributed over all regions. In the
- * history, the rows with the same home form a set named after the region.
+ * A drill's workload that inserts rows which are never changed; their homes are distributed over
+ * all regions. A row's key is its home and a new id, such as {@code eu-west/17}.
+ *
+ * <p>The drill records all operations in a <b>history</b>. There, the rows with the same home form
+ * a set named after the region, and each insert adds its id to that set. The check compares these
+ * sets with the rows that each region has in the end.
  */
 final class InsertWorkload implements WorkloadDefinition {
   private static final Duration INTERVAL = Duration.ofMillis(50);

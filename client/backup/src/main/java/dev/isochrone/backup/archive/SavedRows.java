@@ -8,7 +8,9 @@ import dev.isochrone.model.bytes.FormatException;
 import java.util.List;
 
 /**
- * The content of one file of a {@link Chain}: rows of its base, changes, or both.
+ * The content of one file of a {@link Chain}, which is a table's data in a backup. A chain has the
+ * table's rows as of one moment, the <b>base</b>, and then their changes in the order of their
+ * times. A file has rows of the base, changes, or both.
  *
  * @param upTo later files have no change up to this time; MIN within the base
  */
@@ -17,8 +19,8 @@ public record SavedRows(HlcTimestamp upTo, List<Row> rows) {
    * A version of a row.
    *
    * @param key encoded by {@code KeyTuple}
-   * @param payloads none for a deletion, and several for siblings. Each is an encoded document, or
-   *     one that is sealed with the key of its subject
+   * @param payloads none for a deletion, and several for siblings. Each is an encoded document,
+   * which may be encrypted with the key of its subject
    */
   public record Row(Bytes key, HlcTimestamp time, List<Bytes> payloads) {
     /** About its size in memory. */

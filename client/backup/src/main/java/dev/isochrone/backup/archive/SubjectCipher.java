@@ -51,7 +51,10 @@ public final class SubjectCipher {
         row.payloads().stream().map(plain -> key.seal(keyOf(table, row), plain).encode()).toList());
   }
 
-  /** Returns the encoded document of a payload, which is plain if it is older than its subject. */
+  /**
+   * Returns the encoded document of a payload. A payload that was saved before its row belonged to
+   * a subject is not sealed, and is returned as it is.
+   */
   public Bytes open(Subject subject, TableSpec table, SavedRows.Row row, Bytes payload)
       throws WrappingKeyException, FormatException {
     SubjectKey key = key(subject);

@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The erasures that release 0.3.0 has recorded. Such a record has only the name of its table, and
- * names are reused. So this class looks into the catalogs from just before and after each erasure,
- * to tell which table had the name then. Not thread-safe.
+ * The erasures that release 0.3.0 has recorded, whose rows a restore must leave out. Such a record
+ * has only the name of its table, and names are reused. So this class looks into the backup's
+ * <b>catalogs</b>, its saved definitions of tables, from just before and after each erasure, to
+ * tell which table had the name then. Not thread-safe.
  */
 final class NamedErasures {
 
@@ -47,6 +48,9 @@ final class NamedErasures {
   private final ClusterId source;
   private final Directory cluster;
   private final Map<Manifest.SavedCatalog, Directory> directories = new HashMap<>();
+  /**
+   * For each group, the digests of its erased key prefixes, each with the time of its last erasure.
+   */
   private final Map<Group, Map<Key, HlcTimestamp>> groups = new HashMap<>();
 
   NamedErasures(Backup backup, Directory cluster) {
@@ -83,7 +87,11 @@ final class NamedErasures {
     }
   }
 
-  /** Like {@link Erasures#of}. In doubt, an erasure applies. */
+  /**
+   * The erasures that apply to a saved table, when it is restored to this moment; like {@link
+   * Erasures#of}. An erasure in this very table always counts. One in a related table, such as a
+   * restored copy, counts only if it is after the moment. In doubt, an erasure applies.
+   */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     Map<List<?>, ErasedPrefixes> byNameAndKey = new HashMap<>();
     groups.forEach((group, times) -> {

@@ -18,11 +18,12 @@ import java.util.Set;
 
 /**
  * Finds the <b>orphans</b> of one foreign key: the saved child rows that refer to erased parents.
- * That includes children which were deleted before the restore's moment, because a restore writes
- * their versions, too. Not thread-safe.
+ * That includes children which were deleted before the restore's <b>moment</b>, the time to which
+ * it restores, because a restore writes their versions, too. Not thread-safe.
  *
  * <p>{@link #readParents} collects the referenced values of the erased parents, and then {@code
- * readChildren} finds the rows with these values.
+ * readChildren} finds the rows with these values. A {@code Selection.Part} is a part of the backup
+ * with versions of a table's rows.
  */
 final class Orphans {
   private static final long USUAL_PARENTS = 1_000_000;

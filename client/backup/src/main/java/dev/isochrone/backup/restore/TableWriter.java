@@ -39,7 +39,10 @@ record TableWriter(Table table, TableSpec spec) {
   private static final int IN_FLIGHT_MAX = 1_024;
   private static final BigDecimal STEP_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
-  /** Returns when all rows are acknowledged. */
+  /**
+   * Writes rows, and returns when all are acknowledged. Each key has no document for a deletion,
+   * and several for siblings.
+   */
   void write(Map<Key, List<Document>> rows) throws RefusedException, InterruptedException {
     if (spec.placement().policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {
       List<Map.Entry<Key, List<Document>>> all = List.copyOf(rows.entrySet());

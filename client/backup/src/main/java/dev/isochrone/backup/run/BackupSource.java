@@ -15,7 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The cluster as a backup uses it. */
+/**
+ * The cluster as a backup uses it.
+ *
+ * <p>A backup saves the <b>catalog</b>, which has the definitions of tables, domains, users and
+ * subjects. It saves each table's rows as a <b>chain</b>: the rows as of one moment, the
+ * <b>base</b>, followed by their changes. A chain advances only when all homes do. So while a home
+ * is down, a <b>branch</b> saves the changes of the other homes apart.
+ */
 public interface BackupSource {
   /** Reads a catalog of at least this version, with the recorded changes after that version. */
   Catalog catalog(long versionMin) throws RefusedException, BackupException;
@@ -31,6 +38,7 @@ public interface BackupSource {
    */
   Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without);
 
+  /** Tells the cluster up to which moment the backup can restore, and what holds it up. */
   void report(Coverage coverage) throws RefusedException, InterruptedException;
 
   /**

@@ -20,7 +20,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Maps the columns of a file to key and document fields. */
+/**
+ * Maps the columns of an imported file to the key and document fields of a table.
+ *
+ * <p>A column of the table can have three names: its <b>name</b>, such as {@code unit_price}; its
+ * name in SQL, such as "unit price"; and after a rename an <b>alias</b>, which is the former name
+ * under which it is still stored. The {@code ColumnView} translates between them.
+ */
 public final class ColumnMapping {
   private final ColumnView view;
   private final TableSpec table;

@@ -15,10 +15,15 @@ import dev.isochrone.wire.FieldPath;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 
-/** The controllers' end of {@code isochrone.v1.Loads}. */
+/**
+ * The controllers' end of {@code isochrone.v1.Loads}. A client begins a load, fills its hidden
+ * tables, prepares it, which stops their writes, and then commits it. Meanwhile it renews the load,
+ * or the controllers roll it back.
+ */
 public record LoadsService(LoadDriver driver) {
   public void serve(Services services) {
     serve(services, LoadsGrpc.getBeginMethod(), Step.BEGIN, driver::change);
+    // A renewal applies no step. Its command only names the load.
     serve(services, LoadsGrpc.getRenewMethod(), Step.BEGIN, driver::renew);
     serve(services, LoadsGrpc.getPrepareMethod(), Step.PREPARE, driver::change);
     serve(services, LoadsGrpc.getCommitMethod(), Step.COMMIT, driver::commit);

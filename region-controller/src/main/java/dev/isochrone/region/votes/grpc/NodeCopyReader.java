@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes the calls of a restore to nodes, above all for their copies of the directories.
- * Thread-safe; never blocks.
+ * Makes the calls to nodes that a restore of the controllers' directories needs. Each node has a
+ * copy of the global directory and of its region's, which the restore reads back. Thread-safe;
+ * never blocks.
  */
 public record NodeCopyReader(Channels channels) {
   private static final GlobalStateCodec GLOBAL_STATES = new GlobalStateCodec();
@@ -69,6 +70,11 @@ public record NodeCopyReader(Channels channels) {
         .thenApply(answer -> answer instanceof Outcome.Done<?>);
   }
 
+  /**
+   * Decodes both directories. If the format level allows it, the global one comes in three parts,
+   * which are joined here: its core, its tables, and its annex with the moved homes, the access
+   * policy and the subjects.
+   */
   private static Outcome<NodeCopy> decode(FetchAnswer answer) {
     try {
       GlobalDirectoryState global =

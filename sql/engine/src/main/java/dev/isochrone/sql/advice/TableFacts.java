@@ -3,7 +3,10 @@ package dev.isochrone.sql.advice;
 import java.util.List;
 
 /**
- * What the advice knows of a table. Columns are given by their numbers.
+ * What the advice on localities knows of a table. That advice makes a {@code Choice} of locality
+ * for each table. A choice <b>follows</b> a foreign key if each row lives in the home of its parent
+ * row, as the option {@code home_of} arranges. Columns are given by their numbers, and tables by
+ * their OIDs.
  *
  * @param guess the choice that its schema suggests
  * @param options all choices that it may get, including the guess. A table that has a locality has

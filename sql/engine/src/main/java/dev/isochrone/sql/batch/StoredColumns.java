@@ -12,16 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the columns of a batch. It reads values that fit a {@code long} directly from the bytes
- * of the stored documents, so it must follow their encoding.
+ * Decodes one column at a time from a batch of stored rows. A value is <b>small</b> if a {@code
+ * long} and a scale stand for it, and then needs no object. This class reads small values directly
+ * from the bytes of the stored documents, so it must follow their encoding. All other values go
+ * through the {@code ColumnReader}.
  */
 final class StoredColumns {
   private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
   private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
   private final List<RowBytes> rows;
+  /**
+   * Names the reader's columns, in the same order. A slot is a plan's place for one value of a row.
+   */
   private final List<ValueSlot> slots;
   private final ColumnReader reader;
+  /** Where the fields begin in the bytes of each row; null until the first column is decoded. */
   private int @Nullable [] offsets;
 
   StoredColumns(List<RowBytes> rows, List<ValueSlot> slots, ColumnReader reader) {
@@ -38,6 +44,10 @@ final class StoredColumns {
     return slots;
   }
 
+  /**
+   * Decodes a column for the rows that the batch still selects. Sets no value if the slot is not
+   * one of the reader's columns.
+   */
   Vector decode(ValueSlot slot, Batch batch) {
     Vector values = batch.newVector(slot.type());
     int column = slots.indexOf(slot);

@@ -33,8 +33,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Binds {@code FROM} clauses. Each item becomes a plan node, and a {@code Range} that has the
- * item's name and columns.
+ * Binds {@code FROM} clauses: it resolves their names, and builds their plan. Each item becomes a
+ * plan node, and a {@code Range} that has the item's name and columns. The plan holds each value of
+ * a row in a <b>slot</b>.
+ *
+ * @param outer the names that are visible from outside the clause, such as {@code WITH} queries and
+ * the columns of enclosing queries
+ * @param locked applies the query's {@code FOR UPDATE} to views and subqueries
  */
 public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   /** The planner's work grows with the cube of this. */
@@ -300,6 +305,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return derived(rows, alias, new NamedValue("", Scalar.Constant.TRUE));
   }
 
+  /**
+   * Binds rows as an item. {@code presence} is one more value for each row, which is never null
+   * unless an outer join has found no row of the item.
+   */
   private Source derived(Rows rows, From.Alias alias, NamedValue presence) {
     List<NamedValue> columns =
         new ArrayList<>(rows.rename(alias.name(), alias.columns()).columns());

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * Applies the {@code FOR UPDATE} of one query to the items of its {@code FROM} that are not plain
- * tables.
+ * tables. The binder of {@code FROM} passes each item through {@code bind}. Afterwards {@link
+ * Locks}, which adds the row locks to the plan, asks {@code isExempt} and {@code subquery} what has
+ * become of the items.
  *
  * <pre>
  * item                                           effect
@@ -35,7 +37,14 @@ public final class LockedItems {
   /** The items that are not on the nullable side of an outer join. */
   private final List<From> items = new ArrayList<>();
 
+  /**
+   * The plans of the functions, {@code WITH} queries and subqueries with {@code LIMIT}, which this
+   * query does not lock itself.
+   */
   private final List<Node> exempt = new ArrayList<>();
+  /**
+   * The plans of the views and subqueries that {@code FOR UPDATE OF} may name, by their aliases.
+   */
   private final Map<String, Node> subqueries = new HashMap<>();
 
   LockedItems(List<Query.Locking> clauses, List<From> from) {
@@ -72,6 +81,7 @@ public final class LockedItems {
     return Optional.ofNullable(subqueries.get(alias));
   }
 
+  /** Turns an item into a plan with {@code binder}, and treats the item as the table above says. */
   FromBinder.Source bind(From item, Scope scope, Function<From, FromBinder.Source> binder) {
     if (!items.contains(item)) {
       return binder.apply(item);
@@ -95,7 +105,8 @@ public final class LockedItems {
         && project.scalars().stream()
             .noneMatch(each -> each.isVolatile() || Scalars.hasSubquery(each))) {
       // Drops the subquery's projection, and uses its expressions as the columns. They are then
-      // computed above the lock, from the rows as they are after a wait.
+      // computed after the rows are locked, so they see a row's newest version if the statement has
+      // waited for its lock.
       subqueries.put(range.name(), project.input());
       List<NamedValue> columns =
           Streams.zip(range.columns().stream(), project.scalars().stream(), NamedValue::with)
@@ -123,6 +134,10 @@ public final class LockedItems {
         derived.alias());
   }
 
+  /**
+   * The clauses that cover the item with this alias, without their {@code OF} lists, so that they
+   * would lock all tables inside the item.
+   */
   private Stream<Query.Locking> clausesOf(String alias) {
     return clauses.stream()
         .filter(clause ->

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Binds one {@code SELECT}. Its nodes are, from below: {@code FROM}, {@code WHERE}, grouping,
- * {@code HAVING}, windows, generators, and the {@link Ordering}.
+ * Binds one {@code SELECT}: it resolves its names, and builds its plan. The plan's nodes are, from
+ * below: {@code FROM}, {@code WHERE}, grouping, {@code HAVING}, windows, <b>generators</b>
+ * (set-returning functions), and the {@link Ordering}.
  */
 final class SelectBinder {
   private final Binding binding;
@@ -28,6 +29,10 @@ final class SelectBinder {
   private final Query.Select select;
   private final Scope scope;
   private final LockedItems locked;
+  /**
+   * Collects the calls that need nodes of their own, while expressions are bound: aggregates,
+   * window functions and generators.
+   */
   private final SelectCalls calls;
   private final ExprBinder exprs;
 
@@ -130,6 +135,10 @@ final class SelectBinder {
             : new Windowing(node, windows, List.copyOf(calls.windowCalls().values()));
   }
 
+  /**
+   * Adds nodes for the generators whose results {@code users} read. It first applies {@code
+   * rewrite} to each call, for example to make it read the group keys.
+   */
   private void expand(List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {
     node = calls.expand(binding, node, users, rewrite);
   }

@@ -12,6 +12,9 @@ import java.util.function.LongSupplier;
 /**
  * The memory and processors that all sessions of a node share, and the usage of each role and
  * database. Each session draws on it through its {@link Budget}. Thread-safe.
+ *
+ * <p>A statement is <b>long</b> once it has used a slice of processor time, and <b>short</b> if it
+ * ends before that. While short statements run, the long ones give way: they rest after each slice.
  */
 public final class NodeBudget {
   /** A statement takes memory from its node in blocks of this size. Its first block is free. */
@@ -44,6 +47,7 @@ public final class NodeBudget {
   private volatile LongSupplier threadNanos = () -> 0;
   /** How many processors the long statements of one role may use while short statements run. */
   private volatile int lanes = 1;
+  /** Until this time, long statements give way. The end of each short statement extends it. */
   private volatile long busyUntilNanos;
 
   /**
@@ -86,12 +90,20 @@ public final class NodeBudget {
     busyUntilNanos = ticker.nanos() + BUSY_FOR.toNanos();
   }
 
-  /** How long a long statement must rest after so much processor time. */
+  /**
+   * How long a long statement must rest after so much processor time. While short statements run,
+   * the rests limit all long statements of the role to {@code lanes} processors; otherwise the
+   * result is 0.
+   */
   long restNanos(Usage role, long workNanos) {
     long now = ticker.nanos();
     return busyUntilNanos - now > 0 ? role.book(now, workNanos / lanes) : 0;
   }
 
+  /**
+   * Counts one more session of a role or database, the holder, and returns the usage that its
+   * sessions share.
+   */
   synchronized Usage join(String holder) {
     members.add(holder);
     return usages.computeIfAbsent(holder, any -> new Usage());

@@ -18,8 +18,9 @@ import java.util.List;
 
 /**
  * Produces the advice of {@code isochrone_locality_advice}: {@code ALTER} statements, each with its
- * reason. They give the tables the <b>layout</b>, one locality for each table, with which the
- * observed statements need the fewest round trips.
+ * reason. They give the tables the <b>layout</b>, one locality (a {@code Choice}) for each table,
+ * with which the statements that the nodes have observed need the fewest round trips. A table
+ * <b>follows</b> a parent table if each of its rows lives in the home of its parent row.
  */
 final class LocalityAdvisor {
   record Advice(Relation relation, String option, String reason) {

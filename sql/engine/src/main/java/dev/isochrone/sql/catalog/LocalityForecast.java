@@ -16,13 +16,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The rows of {@code isochrone_locality_forecast}. For each observed statement, it predicts how
- * many calls stay in their region once the advice is applied, and which changes of the schema would
- * make more calls local.
+ * The rows of {@code isochrone_locality_forecast}. The <b>advice</b> proposes a locality for each
+ * table, from the statements that the nodes have observed. For each such statement, the forecast
+ * predicts how many calls stay in their region once the advice is applied, and which changes of the
+ * schema would make more calls local.
  *
  * <p>To find those changes, it searches the localities a second time, as if missing foreign keys
  * could be added and unique indexes changed. A {@link Need} is a reason why a call needs another
- * region.
+ * region, so a call without needs is local. A {@code Choice} is the locality of one table; it may
+ * name a parent table, whose homes the rows follow. Tables are given by their OIDs, with 0 for no
+ * parent.
  */
 final class LocalityForecast {
   private final LocalityModel model;
@@ -129,6 +132,10 @@ final class LocalityForecast {
         .formatted(nameOf(table), columnOf(table, choice.column()), nameOf(choice.parent()));
   }
 
+  /**
+   * Describes how to change the unique index that a need names, so that the call stays local. Empty
+   * for other needs.
+   */
   private Stream<String> remedyOf(Need need) {
     int table = need.table();
     return workload.table(table).uniques().stream()

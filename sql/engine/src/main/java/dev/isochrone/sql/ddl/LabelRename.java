@@ -66,6 +66,7 @@ record LabelRename(SqlObject type, String label, String newLabel) {
                     used -> Lists.transform(graph.on(used.oid()), Dependency::dependent))
                 .breadthFirst(type));
     List<Integer> rewritten = Lists.transform(UserTypes.tablesOf(edit.schema(), type), Table::oid);
+    // An index of a table that is not rewritten would keep its entries with the old label.
     for (Dependency edge : Iterables.concat(Lists.transform(users, used -> graph.on(used.oid())))) {
       if (edge.kind() == Dependency.Kind.INDEX && !rewritten.contains(edge.dependent().oid())) {
         throw SqlException.notSupported(

@@ -24,7 +24,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Creates and changes sequences. */
+/**
+ * Creates and changes sequences. Each change is a step that the {@code Editor} runs on an {@code
+ * Edit}, which collects new definitions in a draft.
+ *
+ * <p>A sequence has a stored table with <b>counters</b> of how far nodes have reserved its values.
+ * Each restart begins a new <b>generation</b> of these counters. An event such as a failover (a
+ * <b>setback</b>) can lose a counter's last writes, so the counter then skips ahead by a multiple
+ * of the sequence's <b>lead</b>. A generation stores a <b>mark</b> of the setbacks that were known
+ * when it began.
+ */
 final class SequenceSettings {
   private SequenceSettings() {}
 
@@ -102,8 +111,8 @@ final class SequenceSettings {
         && done.resolver().find(alter.name()).orElse(null) instanceof Sequence next) {
       Sequence old = get(done.draft().basis(), next.oid());
       // After a failover, a counter skips values by its present settings, so the settings must not
-      // change within a generation. New steps therefore begin a new generation, unless the sequence
-      // never skips (its lead is 0).
+      // change within a generation. So if the sequence now steps to other values, as with a new
+      // increment, it begins a new generation, unless it never skips (its lead is 0).
       if (alter.options().restart().isEmpty()
           && !old.definition().hasStepsOf(next.definition())
           && (old.definition().lead() > 0 || next.definition().lead() > 0)) {
@@ -116,8 +125,8 @@ final class SequenceSettings {
   }
 
   /**
-   * Restarts an edited sequence after all values that its former state may have handed out. Each
-   * restart begins a new <b>generation</b> of its counters.
+   * Restarts an edited sequence after all values that its former state may have handed out. This
+   * begins a new generation of its counters.
    */
   static void carryOver(Editor editor, Sequence old) {
     long mark = Setbacks.markOf(editor.context().store());

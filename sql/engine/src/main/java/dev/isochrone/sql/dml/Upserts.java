@@ -28,8 +28,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an {@link OnConflict} in its table, or in one partition. The result is as if each row
- * were inserted or updated before the next.
+ * One run of an {@code INSERT} with {@link OnConflict} in its table, or in one partition of {@code
+ * PARTITION BY}. The result is as if each row were inserted or updated before the next.
  *
  * <p>Where it can, {@link BatchConflicts} finds the conflicts of a whole batch at once. The writes
  * then wait until the end of the batch, and are sent together. If a row would have to wait for a
@@ -38,15 +38,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class Upserts {
   /**
-   * Fewer rows go one by one. A batch whose conflicts can't be found at once is divided into so
-   * many parts.
+   * A batch with fewer rows than this is written row by row. A batch whose conflicts can't be found
+   * at once is divided into about this many parts.
    */
   private static final int BATCH_ROWS_MIN = 8;
 
   private static final int WAITING_BYTES_MAX = 2 << 20;
 
+  /**
+   * The clause. Its {@code values()} are present for {@code DO UPDATE}, and empty for {@code DO
+   * NOTHING}.
+   */
   private final OnConflict clause;
   private final Table table;
+  /** The unique indexes in which conflicts count, as in PostgreSQL. */
   private final List<Index> arbiters;
   private final Execution run;
   private final RowWriter writer;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node that can run on parts of its rows, and then once more on their outputs: an aggregate, a
- * top N, {@code DISTINCT} or a limit.
+ * A node of a plan that can run on parts of its rows, and then once more on their outputs: an
+ * aggregate, a top N, {@code DISTINCT} or a limit. So each partition can reduce its own rows, and
+ * the gateway combines the partial results. For example, it adds up the partitions' counts.
  */
 public record Reduction(Stage node) {
   public static Optional<Reduction> of(Node node) {

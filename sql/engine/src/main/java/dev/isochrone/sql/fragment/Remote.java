@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs its input at the partitions of the table that it scans, and merges their outputs. The input
- * is a chain of filters, projections and joins above a {@link TableScan}, with at most one {@link
- * Reduction} on top. If the whole chain can't travel at this moment, a shorter one does, and the
- * gateway runs the rest.
+ * A node of a plan that runs its input at the partitions of the table that it scans, and merges
+ * their outputs. The input is a chain of filters, projections and joins above a {@link TableScan},
+ * with at most one {@link Reduction}, such as an aggregate or a limit, on top. A chain
+ * <b>travels</b> if it is encoded and sent to the partitions. If the whole chain can't travel at
+ * this moment, a shorter one does, and the gateway runs the rest.
  *
- * @param needed the slots that later nodes read; it leaves the others unset
+ * @param needed the slots, that is, the values of each row, that later nodes read; it leaves the
+ * others unset
  */
 public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
   /** The scan at the bottom of a chain. */
@@ -42,6 +44,8 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
 
   @Override
   public Cursor open(Execution run) {
+    // A narrow scan has found that an index gives it few rows in this run, and reads them through
+    // that.
     if (!canTravel(run) || source(input).isNarrow(run)) {
       return input.open(run);
     }
@@ -77,6 +81,7 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
     Computation.Pages pages =
         run.context().transaction().table(computation.table()).compute(computation);
     run.memory().open(source(input)).onClear(pages::close);
+    // A partition leaves a row to the gateway if the chain needs one of the row's large values.
     Iterator<Bytes> all =
         Iterators.concat(
             Iterators.transform(

@@ -4,8 +4,9 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 
 /**
- * A plan node that a join opens for each outer row, and that can fetch the partners of many outer
- * rows at once. A {@link ReadAhead} shows it these rows in batches.
+ * A node of a plan that a join opens for each outer row, and that can fetch the matching rows (the
+ * <b>partners</b>) of many outer rows at once. That turns many small requests into few. A {@link
+ * ReadAhead} shows it the outer rows in batches, before the join opens it for them.
  */
 interface Prefetcher {
   int BATCH_ROWS_MAX = 1_000;

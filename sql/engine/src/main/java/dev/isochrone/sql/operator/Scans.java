@@ -25,10 +25,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All scans of a plan, also those of its subqueries and {@code WITH} queries.
+ * All table scans of a plan, also those of its subqueries and {@code WITH} queries. From them a
+ * statement learns, before it reads a row, which tables and homes it may need.
  *
- * @param ordered the paths by which some of them may be read in order instead
- * @param appends the nodes that may leave some of them out
+ * @param ordered the index paths by which some of the scans may be read in order instead
+ * @param appends the nodes that read tables with {@code PARTITION BY}. They may skip the scans of
+ * some partitions
  */
 public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> appends) {
   public Scans(List<TableScan> all) {
@@ -112,13 +114,17 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
   }
 
   /**
-   * Tells the transaction what the statement will read, so that it can choose a moment that suits
+   * Tells the transaction what the statement will read, so that it can choose a snapshot that suits
    * all of it. It also checks the residency domain of each scan.
    *
-   * <p>A weak read gets a moment that the copies of all its homes have reached. A strong read
-   * announces only if it has several scans, of which one reads whole homes. Such a large scan can't
-   * be checked again, so the snapshot must not have to move after it. Lookups that may ask several
-   * homes are left out, because they name their homes only later.
+   * <p>A weak read, which uses the region's local copies, gets a moment that the copies of all its
+   * homes have reached.
+   *
+   * <p>A strong read normally needs no announcement: when it meets a newer version, its snapshot
+   * moves forward, and its earlier reads are checked again. But a scan of whole homes is too large
+   * for that check. So a strong read announces if it has several scans, of which one reads whole
+   * homes, so that the snapshot need not move after that scan. Lookups that may ask several homes
+   * are left out, because they name their homes only later.
    */
   public void announce(Execution run) {
     if (!appends.isEmpty()) {
@@ -152,6 +158,10 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
     transaction.statement().announce(reads);
   }
 
+  /**
+   * Whether the scan gets rows by their whole keys, in a table without a locality: one row, or
+   * several if no condition is about the column that decides the home.
+   */
   private static boolean isPlainGet(TableScan scan) {
     return scan.table().locality().isEmpty()
         && (scan.isOneRow() || (scan.isGet() && scan.homeValues().isEmpty()));

@@ -39,8 +39,12 @@ import java.util.stream.Stream;
  * binds no column below a limit, a window or a lock.
  */
 final class Equalities {
-  /** For each slot, the slots that it must equal. */
+  /**
+   * For each slot, the slots that it must equal. A slot is a plan's place for one value of the
+   * current row, such as a column of a scan.
+   */
   private final SetMultimap<ValueSlot, ValueSlot> others = LinkedHashMultimap.create();
+  /** For each slot, the values that it must equal and that are known before any row is read. */
   private final SetMultimap<ValueSlot, IndexPath.Equality> constants = LinkedHashMultimap.create();
 
   /**

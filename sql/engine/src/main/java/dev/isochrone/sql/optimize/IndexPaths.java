@@ -39,6 +39,10 @@ import java.util.stream.Stream;
  * Finds what the conditions of a scan say about each index of its table: equalities for the leading
  * keys, and bounds for the next ones. For an inverted index, it finds searches such as {@code tags
  * @> $1}. The result is an {@link IndexPath}.
+ *
+ * <p>A <b>key</b> is one column or expression of an index; but {@code index.isKey()} says that the
+ * index is the table's own stored key. The <b>alternatives</b> of a condition are its branches when
+ * it is written as an {@code OR} of {@code AND}s.
  */
 final class IndexPaths {
   /** For each operator, the one that means the same with swapped operands. */
@@ -71,7 +75,11 @@ final class IndexPaths {
                 .toList());
   }
 
-  /** Empty if the index may lack some of the rows, or the home of its entries is unknown. */
+  /**
+   * Returns the path for one index. Empty if the index may lack some of the rows, or the home of
+   * its entries is unknown. Also empty if the session is not in UTC and the index depends on the
+   * time zone, because entries are computed in UTC.
+   */
   Optional<IndexPath> of(Index index) {
     if (index.isPartial() && !implies(IndexScalars.predicate(index, scan.outputs()))) {
       return Optional.empty();
@@ -84,8 +92,9 @@ final class IndexPaths {
     }
     List<Equality> equalities = new ArrayList<>();
     for (Scalar key : keys) {
-      // IS NULL counts as an equality only where nulls have entries: not in the primary key, not in
-      // the columns that choose the home, and not in the first key of the first format.
+      // IS NULL counts as an equality only where nulls have entries: not in the primary key, and
+      // not in the columns that choose the home. An index in the first stored format (without
+      // hasLeadingNulls) also has no entry for a row whose first key is null.
       boolean hasNulls =
           !index.isKey()
               && equalities.size() >= index.prefixMin()
@@ -115,8 +124,10 @@ final class IndexPaths {
   }
 
   /**
-   * Whether the conditions imply the predicate of a partial index. The proof needs the literals
-   * with which they compare the predicate's columns, so a shared plan must keep these literals.
+   * Whether the conditions imply the predicate of a partial index. Statements that differ only in
+   * their literals can share a plan, but the proof depends on the literals with which the
+   * conditions compare the predicate's columns. So this method pins those literals: a shared plan
+   * must keep them.
    */
   private boolean implies(List<Scalar> predicate) {
     Set<ValueSlot> columns = Scalars.slots(predicate);

@@ -16,11 +16,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Keeps the policies of row security for a statement's scans, and places them in the plan.
+ * Keeps the policies of row security for a statement's scans, and places them in the plan. A policy
+ * is a condition that a row must meet to be visible.
  *
- * <p>A condition such as {@code 1 / salary > 0} could tell of a hidden row by its error or effect.
- * So policies are tested directly on the scan, before any such condition. Every condition may still
- * choose the index.
+ * <p>A condition of the query, such as {@code 1 / salary > 0}, could reveal something about a
+ * hidden row by its error or effect. So policies are tested directly on the scan, before any such
+ * condition. Only <b>harmless</b> conditions, which can neither fail nor have an effect, may be
+ * tested together with the policies. Every condition may still choose the index.
  */
 public final class Restrictions {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
@@ -47,7 +49,10 @@ public final class Restrictions {
     return byScan.isEmpty();
   }
 
-  /** The harmless ones among some conditions, and then the policies. */
+  /**
+   * The conditions that may be tested directly on the scan: the harmless ones among these, and then
+   * the policies.
+   */
   List<Scalar> early(Node scan, List<Scalar> conditions) {
     return Stream.concat(conditions.stream().filter(Restrictions::isHarmless), of(scan).stream())
         .distinct()

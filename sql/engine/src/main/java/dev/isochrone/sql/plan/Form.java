@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The expressions that are no functions, because they skip operands or take any type. */
+/**
+ * The expressions that are not functions, because they skip operands or take any type. Where the
+ * operands are not obvious, a constant's comment lists them.
+ */
 public enum Form {
   AND,
   OR,

@@ -26,6 +26,10 @@ public enum Extension implements AddOn {
   UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
   UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)");
 
+  /**
+   * The functions of {@code citext} that are built in under their plain names, like those of {@code
+   * pg_catalog}.
+   */
   private static final Pattern OF_CITEXT =
       Pattern.compile("min|max|strpos|replace|split_part|regexp_(match|replace|split).*");
 
@@ -43,7 +47,11 @@ public enum Extension implements AddOn {
     return Stream.of(values()).filter(each -> each.sqlName.equals(name)).findAny();
   }
 
-  /** The name of the built-in routine behind one of its functions. */
+  /**
+   * The name of the built-in routine behind one of its functions; empty if it has no such function.
+   * Most routines are named {@code extension.function}. A function that {@code pg_catalog} has too
+   * keeps its plain name, and counts as the extension's only if the call names a schema.
+   */
   public Optional<String> routine(QualifiedName function) {
     String name = function.name();
     boolean isAlsoInCatalog =

@@ -7,11 +7,15 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Mention;
 import java.util.Optional;
 
-/** A sequence. */
+/**
+ * A sequence of SQL. Its stored table has <b>counters</b> of how far nodes have reserved its
+ * values: one counter, or one in each home if the sequence is <b>regional</b>.
+ */
 public record Sequence(SqlObject object, SequenceDefinition definition) implements Relation {
   /**
-   * The number of the counter that a region uses: that of its own home, or else of the anchor. It
-   * is 0 unless the sequence is regional.
+   * The number of the counter that a region uses: that of its own home, or else that of the
+   * <b>anchor</b>, the home that serves all regions without one. It is 0 unless the sequence is
+   * regional.
    */
   public int stripeOf(Region region) {
     return definition
@@ -48,7 +52,10 @@ public record Sequence(SqlObject object, SequenceDefinition definition) implemen
     return object.comment(0);
   }
 
-  /** The value that a position hands out next. */
+  /**
+   * The value that comes next after a {@code RESTART} or {@code setval}. With {@code isCalled}, the
+   * value that was set is used up.
+   */
   public long first(SequenceDefinition.Restart position) {
     return position.isCalled() ? after(position.value()) : position.value();
   }

@@ -11,7 +11,13 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Derives names of stored tables and fields from SQL names, which may have any characters. */
+/**
+ * Derives names of stored tables and fields from SQL names, which may have any characters. A stored
+ * table's name has the form {@code namespace.table}, and allows only a-z, 0-9 and underscores.
+ *
+ * <p>Each schema of SQL has a namespace. The namespaces of a database begin with its <b>prefix</b>,
+ * which ends in two underscores, such as {@code shop__}. The default database has an empty prefix.
+ */
 public final class StoredNames {
   /** The hidden tables of indexes begin like this, followed by the name of their table. */
   public static final String INDEX_PREFIX = "sql_index_";

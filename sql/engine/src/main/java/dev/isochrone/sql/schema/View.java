@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A view.
+ * A view of SQL.
  *
- * @param widths the OID of each table and view of users that it reads, with its number of columns
- *     when the view was created. This freezes {@code *}
+ * @param widths for the OID of each user's table or view that it reads, the number of columns when
+ * the view was created. The view does not see columns that are added later, so its {@code *} keeps
+ * its meaning
  */
 public record View(
     SqlObject object, ObjectDefinition.Query definition, Map<Integer, Integer> widths)

@@ -8,6 +8,10 @@ import java.util.List;
 /**
  * Any number of sorted cells in temporary files, stored as a list of {@code Segment}s. Cells can
  * only be appended.
+ *
+ * <p>A <b>cell</b> is one numbered write of a row that only its session sees. Cells are ordered by
+ * key, and then from new to old. A <b>position</b> is a cell without its document, which serves
+ * only for comparisons.
  */
 final class SortedRun {
   private final SegmentFiles files;

@@ -11,7 +11,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of one table, with the earlier writes of a transaction. */
+/**
+ * The rows of one table as a transaction sees them, including its own earlier writes. The {@code
+ * Guard} of a read says what protects it against other writers, such as a lock or a check at the
+ * commit.
+ */
 public interface TableRows {
   /** Reads any number of rows, and returns them in the order of the keys. */
   List<Optional<Document>> get(List<Key> keys, Guard guard);
@@ -33,6 +37,10 @@ public interface TableRows {
    */
   void write(List<Write> writes);
 
-  /** Whether the running work of {@link StoreStatement#hideWrites} has written a row. */
+  /**
+   * Whether the work that {@link StoreStatement#hideWrites} is running has written this row. Such
+   * work does not see its own writes, so that {@code INSERT INTO t SELECT * FROM t} does not read
+   * its own rows.
+   */
   boolean isHidden(Key key);
 }

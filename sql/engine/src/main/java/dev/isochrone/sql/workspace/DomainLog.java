@@ -47,6 +47,10 @@ public final class DomainLog {
   // The tables that statements have written or scanned outside of tasks. No other domain repeats
   // that work.
   private final Set<Integer> writtenIds = new HashSet<>();
+  /**
+   * For each divided table that a statement has scanned, a task that requires it to be empty in the
+   * other domains; see {@code toWork}.
+   */
   private final Map<Integer, Entry> scannedByOid = new HashMap<>();
 
   private boolean isInTask;
@@ -72,7 +76,8 @@ public final class DomainLog {
 
   /**
    * Records tasks for the other domains, and runs {@code here}, which does the same work in this
-   * domain. The table must be closed before the commit.
+   * domain. The table must be closed before the commit. Nothing is recorded for a private table: a
+   * temporary or new one, which no other session knows.
    */
   public void run(Table table, List<Task> tasks, Runnable here) {
     if (!workspace.isPrivate(table.spec())) {

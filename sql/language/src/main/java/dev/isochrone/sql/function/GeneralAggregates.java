@@ -77,6 +77,10 @@ final class GeneralAggregates {
     o.aggregate(signature, (types, environment) -> new Fold(operator));
   }
 
+  /**
+   * The bytes as a text with one character for each byte, so that {@code Joined} can concatenate
+   * them.
+   */
   private static @Nullable String latin1(@Nullable Object bytes) {
     return bytes == null ? null : ByteaFunctions.text((Bytes) bytes);
   }

@@ -21,7 +21,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The functions and operators of text search. */
+/**
+ * The functions and operators of text search. {@code overloads.lacking} declares a form that only
+ * PostgreSQL has, so that its calls fail as not supported.
+ */
 public final class SearchFunctions {
   public static final String SETTING = "default_text_search_config";
 

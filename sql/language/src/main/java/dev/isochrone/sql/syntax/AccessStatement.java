@@ -63,6 +63,10 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
       List<String> inSchemas)
       implements Body {}
 
+  /**
+   * {@code ALTER DEFAULT PRIVILEGES}, for the objects that these roles will create in these
+   * schemas.
+   */
   public record ChangeDefaults(List<RoleSpec> creators, List<String> schemas, AclChange change)
       implements Body {}
 

@@ -181,6 +181,7 @@ final class FunctionParser {
     int at = in.at();
     if (in.is("set") && in.peek(2).is("from")) {
       in.next();
+      // SET name FROM CURRENT is represented as a SHOW of that name.
       options.settings().add(new Control.Show(Optional.of(in.name())));
       in.expect("from", "current");
     } else if (in.is("set") || in.is("reset")) {

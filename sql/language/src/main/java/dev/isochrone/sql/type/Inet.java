@@ -39,6 +39,7 @@ public record Inet(int width, BigInteger address, int prefix) implements TextVal
     } else if (address.shiftRight(V4).equals(MAPPED)) {
       return "::ffff:" + dotted;
     }
+    // An IPv6 address that fits 32 bits, but not 16, ends in dotted form, as in ::1.2.3.4.
     return address.bitLength() > Short.SIZE && address.bitLength() <= V4
         ? "::" + dotted
         : InetAddresses.toAddrString(InetAddresses.fromIPv6BigInteger(address));

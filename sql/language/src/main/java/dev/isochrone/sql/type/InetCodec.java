@@ -77,6 +77,7 @@ enum InetCodec implements Codec.Keyed<Inet> {
       bytes[count++] = UnsignedBytes.parseUnsignedByte(part);
     }
     int first = Byte.toUnsignedInt(bytes[0]);
+    // From 224 on, addresses are in no class A, B or C, so a short cidr needs its prefix.
     Preconditions.checkArgument(
         given.orElse(Inet.V4) / Byte.SIZE <= count
             || (this == CIDR && (given.isPresent() || first < 224)));

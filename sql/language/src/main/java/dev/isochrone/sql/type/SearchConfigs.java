@@ -7,7 +7,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.Optional;
 
-/** The values of {@code regconfig}. They are fixed, so a partition needs no catalog for them. */
+/**
+ * The text search configurations, which are the values of {@code regconfig}, with their OIDs. They
+ * are fixed, so a partition needs no catalog for them.
+ */
 public final class SearchConfigs {
   public static final long SIMPLE = 3748;
   private static final long FIRST_LANGUAGE = 13_152;

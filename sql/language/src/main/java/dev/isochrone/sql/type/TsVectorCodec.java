@@ -13,8 +13,16 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 
-/** The type {@code tsvector}. */
+/**
+ * The type {@code tsvector} of text search: a set of words (<b>lexemes</b>), each with its
+ * <b>occurrences</b>. An occurrence is a position in the text, and a weight from 0 for D to 3 for
+ * A. The text form is {@code 'cat':3A,7 'fat'}.
+ */
 final class TsVectorCodec implements Codec<TsVector> {
+  /**
+   * The binary form has 16 bits for an occurrence: the position in these low bits, and the weight
+   * above.
+   */
   private static final int POSITION_BITS = 14;
 
   /**
@@ -42,6 +50,7 @@ final class TsVectorCodec implements Codec<TsVector> {
         do {
           int position = in.number();
           in.require(position > 0);
+          // The index of the letter is the weight. No letter (-1) means D, and '*' (4) means A.
           vector.add(
               word,
               TsVector.occurrence(

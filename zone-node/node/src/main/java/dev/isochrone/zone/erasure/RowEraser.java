@@ -84,12 +84,14 @@ public record RowEraser(
    *
    * @param rows how many of the erased rows were not deleted before
    * @param at no erased version is later
+   * @param homeVersion that of the directory by which the slice was routed
    * @param next empty after the region's last slice
    */
   public record Erased(int rows, HlcTimestamp at, int homeVersion, Optional<ResumeToken> next) {}
 
   /**
-   * A row to erase, or a chunk of one of its large values.
+   * A row to erase, or a <b>chunk</b>: a further stored row that holds a piece of one of the row's
+   * large values.
    *
    * @param erasure the write that erases it
    * @param isLive whether it is a row that is not deleted yet; false for chunks
@@ -115,6 +117,7 @@ public record RowEraser(
                 refusal -> completedFuture(Outcome.refused(refusal))));
   }
 
+  /** Writes the erasures of a slice in one log entry, and waits until all copies have them. */
   public CompletableFuture<Outcome<Erased>> write(
       Slice slice, int homeVersion, TimeLimit deadline) {
     if (slice.traces.isEmpty()) {

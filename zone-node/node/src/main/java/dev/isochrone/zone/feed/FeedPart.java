@@ -19,10 +19,12 @@ import java.util.TreeMap;
 
 /**
  * One partition's contribution to a page of a feed: its next changes, and how far it has searched
- * the changes of each region. {@link FeedMerge} joins the parts of all partitions.
+ * the changes of each region. {@link FeedMerge} joins the parts of all partitions. The page has a
+ * <b>token</b>, with which the consumer continues. It has a position in the changes of each region.
  *
- * @param next the row at which a {@link Replacement} continues; empty after its last row, and in an
- * ordinary part
+ * @param next the row at which a {@link Replacement} continues, which lists the differences between
+ * a truncated or rewritten table and its successor. Empty after its last row, and in an ordinary
+ * part
  */
 public record FeedPart(
     List<StoredChange> changes, SortedMap<Origin, Reach> reaches, Optional<ReplacedRow> next) {
@@ -54,8 +56,8 @@ public record FeedPart(
     }
 
     /**
-     * The position of a consumer that has all changes up to the bound. It never passes both the
-     * frontier and the last change that was seen.
+     * The position of a consumer that has all changes up to the bound. It is never beyond the later
+     * of the frontier and the last change that was seen.
      */
     FeedPosition position() {
       return bound.min(FeedPosition.endOf(frontier).max(seen));

@@ -16,7 +16,9 @@ import java.util.function.Function;
  * before that port opens. A method without one needs the action {@code admin}, and fails {@code
  * PermissionsTest}.
  *
- * <p>The details of changes go to the audit log, so they must not contain keys, values or secrets.
+ * <p>Most permissions turn a request into a <b>demand</b>: the actions that its caller must be
+ * granted on a target, and a detail for the audit log. The details of changes must therefore not
+ * contain keys, values or secrets.
  */
 public final class Permissions {
   private static final Permission UNDECLARED =
@@ -77,7 +79,10 @@ public final class Permissions {
     put(method, new Permission.OfRequest<>(demands, (answer, caller, rows) -> answer));
   }
 
-  /** Declares a method whose answers lose what the caller may not see. */
+  /**
+   * Declares a method whose answers pass through a filter, which removes what the caller may not
+   * see.
+   */
   public <Q, A> void filtered(
       MethodDescriptor<Q, A> method, Demand demand, Permission.Filter<A> filter) {
     put(method, new Permission.OfRequest<Q, A>((rows, request) -> List.of(demand), filter));

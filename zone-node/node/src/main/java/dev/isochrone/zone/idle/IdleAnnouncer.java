@@ -17,7 +17,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Makes the {@link IdleNotice}s of the partitions that this node leads. Thread-safe; never blocks.
+ * Makes the {@link IdleNotice}s of the partitions that this node leads. A notice says that a
+ * partition has had no write from its last change until some time. A replica that has that change
+ * can then compute its staleness from the later time. Thread-safe; never blocks.
  *
  * <p>A notice is a strong read of the time of a partition's last change. The order of the steps
  * makes it true: read the clock, confirm the leadership, and then read the time of the last change.
@@ -25,7 +27,8 @@ import java.util.function.Consumer;
  * change before it acknowledges it.
  *
  * @param interval the time between two calls of {@link #announce}
- * @param notices takes one notice per Raft log, on any thread; must not block
+ * @param notices takes one notice per Raft log, which several partitions can share. Called on any
+ * thread; must not block
  */
 public record IdleAnnouncer(
     Origin origin, HybridClock clock, Duration interval, Consumer<IdleNotice> notices) {
@@ -72,8 +75,9 @@ public record IdleAnnouncer(
     for (PartitionReplica replica : sharing) {
       PartitionMetadata metadata = replica.metadata();
       // Leave out a partition that has left for another log meanwhile, because the confirmation
-      // does not cover it. Also leave out one that is about to give slots away: the other partition
-      // may have begun to write them before this leader has applied the split.
+      // does not cover it. Leave out one whose log has lost changes, or may have (isInDoubt). Also
+      // leave out one that is about to give slots away: the other partition may have begun to write
+      // them before this leader has applied the split.
       if (replica.isLeader()
           && replica.groupId().equals(log)
           && hasAllWrites(metadata)

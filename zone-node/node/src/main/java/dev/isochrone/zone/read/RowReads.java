@@ -56,8 +56,8 @@ import java.util.concurrent.Executor;
  * <p>Before a leader answers, it gets a <b>confirmation</b> that it still leads. A read that this
  * node can't serve is forwarded, or refused with a redirect.
  *
- * <p>Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes
- * exceptionally.
+ * <p>Thread-safe; blocks only a {@link WaitingThread}: a thread that would otherwise just wait for
+ * this request. No future that it returns completes exceptionally.
  */
 public final class RowReads {
   private final RowRouter router;
@@ -66,7 +66,12 @@ public final class RowReads {
   private final Answers answers;
   private final TrafficMeter traffic;
   private final ResponseBatch responseBatch;
+  /**
+   * Checks the region lease after a read at the home, so that a region that may have been failed
+   * over answers nothing.
+   */
   private final FencedAnswers fenced;
+  /** Refuses reads while this region has not yet received its first copy of the rows. */
   private final FirstCopy firstCopy;
   private final LocalRowReader rows;
   private final FollowerReads followerReads;

@@ -73,6 +73,10 @@ import org.slf4j.LoggerFactory;
  * their periodic work. Replicas that share a Raft log open and close together. {@link LogMover}
  * decides when that happens after the start.
  *
+ * <p>A log has the id of its first partition. The region's <b>layout</b>, in the directory, lists
+ * the partitions with their logs and nodes. A <b>fork</b> is the child of a split that begins in
+ * its parent's log, with its parent's files.
+ *
  * <p>One thread at a time opens and closes replicas; all other methods are thread-safe, except
  * {@link #tick}.
  */
@@ -104,11 +108,16 @@ public final class ReplicaManager implements LocalReplicas {
   private final PartitionLogs logs;
   private final ReplicaStores stores;
   private final ReplicaLimits limits;
+  /**
+   * Derives from the directory what each partition's log must contain before it takes writes: its
+   * identity, its peers and the routing rules of the tables.
+   */
   private final Preambles preambles;
 
   /** Copies rows to regions that lacked changes, one partition after the other. */
   private final ScheduledExecutorService copies;
 
+  /** Slows the polling of the thread {@code copies} down while it finds no work. */
   private final QuietWait quietCopies = new QuietWait();
   private final Optional<RetentionThread> retention;
   private final Map<Integer, OpenReplica> openReplicas = new ConcurrentHashMap<>();
@@ -395,6 +404,10 @@ public final class ReplicaManager implements LocalReplicas {
     }
   }
 
+  /**
+   * Handles a log that has stopped by itself. That is a failure of the node, unless the log moves
+   * to other nodes, or its group has dismissed this one.
+   */
   private void onLogStopped(List<PartitionEntry> partitions, Throwable cause) {
     int log = partitions.get(0).log();
     if (!planned().target(log).contains(context.config().node())) {
@@ -483,6 +496,7 @@ public final class ReplicaManager implements LocalReplicas {
               > CheckpointManager.intervalBytes(
                   every, open.replica().store().runStatus().recordBytes());
     } catch (UncheckedIOException e) { // For example, too many files are open.
+      // The size is unknown, so the last finding stays.
       return !open.safeguards().overdue().purge().isZero();
     }
   }
@@ -632,6 +646,10 @@ public final class ReplicaManager implements LocalReplicas {
     quietCopies.after(hadWork);
   }
 
+  /**
+   * Continues an heir's search for late writes that have reached only other regions, and overrides
+   * them.
+   */
   private void correctLateWrites() {
     Executor disk =
         task -> {

@@ -24,8 +24,10 @@ final class FormerHomeWrites {
   private FormerHomeWrites() {}
 
   /**
-   * Whether the caller asks this region about earlier attempts. After a failover the region can't
-   * tell: the heir may never have got a write that it applied.
+   * Whether the caller asks this region about earlier attempts: it repeats a write of unknown
+   * outcome in a session, and has routed it by a home epoch from before this region lost the row.
+   * After a failover ({@code isForced}) the region can't tell: the heir may never have got a write
+   * that it applied.
    */
   static boolean isAsked(Region region, LocatedRow row, RequestHeader header) {
     Integer lostAt = row.home().former().get(region);
@@ -46,7 +48,10 @@ final class FormerHomeWrites {
     return new LocatedRow(row.directory(), row.table(), place, row.partition());
   }
 
-  /** Refuses the question while an earlier attempt can still take effect. */
+  /**
+   * Refuses the question while an earlier attempt can still take effect, which is until the log has
+   * frozen the home version at which this region lost the row.
+   */
   static Optional<Refusal> checkFrozen(Region region, LocatedRow row, PartitionMetadata metadata) {
     return metadata.parts().freeze().homeVersion() < row.home().former().getOrDefault(region, 0)
         ? Optional.of(HomeRefusals.NOT_FROZEN)

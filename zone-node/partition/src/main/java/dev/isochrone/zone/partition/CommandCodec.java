@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the commands of all families. Thread-safe. */
+/**
+ * Decodes the commands in the entries of a partition's log. Each kind of command has a number of
+ * one byte. The kinds come in families, such as those of rows or of transactions, which share these
+ * numbers. Thread-safe.
+ */
 public final class CommandCodec {
 
   private final @Nullable CommandKind[] kinds = new CommandKind[256];
@@ -58,6 +62,7 @@ public final class CommandCodec {
     return Objects.requireNonNull(kinds[command.encode().at(0)]).name();
   }
 
+  /** Decodes a stored 0 or 1. The name is for the message about any other number. */
   public static boolean flag(String name, int number) throws FormatException {
     if (number > 1) {
       throw FormatException.malformed(name + " " + number);

@@ -52,20 +52,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Verifies indexes and foreign keys, and repairs the indexes, after each event that may have torn
- * transactions. Every failover counts, because the directory does not know whether the heir was the
- * standby of every commit. Thread-safe; never blocks.
+ * transactions. A commit over several regions normally gives its parts to their standbys, so that a
+ * failover can't tear it. Still every failover counts, because the directory does not know whether
+ * the heir was the standby of every commit. Thread-safe; never blocks.
  *
  * <p>A table is checked by the leader of the first partition in each region that {@code checkersOf}
  * names. Each node keeps a file with the last events and the tables that it has not found clean
- * since. So a restart or an election can repeat a check, but never skips one.
+ * since. So a restart or an election can repeat a check, but never skips one. Tables are named by
+ * their <b>first id</b>, which stays when a load gives the table a new id.
  *
- * <p>The upgrade from 0.4.0 is such an event for tables with {@code home_of}, because that release
- * could leave rows in other homes than their parents.
+ * <p>The upgrade from 0.4.0 is such an event for tables with {@code home_of}, the option that gives
+ * each row the home of its parent row. That release could leave rows in other homes than their
+ * parents.
  */
 public final class FailoverChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverChecks.class);
 
   private static final String FILE = "unverified-tables";
+  /** The name of the upgrade from 0.4.0 in the text of {@code listEvents}. */
   private static final String UPGRADE = "level-5";
   private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
 
@@ -85,6 +89,10 @@ public final class FailoverChecks implements AutoCloseable {
 
   // Only the thread uses these. The map has each table's next check, by its first id.
   private final Map<Integer, TimeLimit> unverified = new TreeMap<>();
+  /**
+   * The text of {@code listEvents} for which {@code unverified} was filled. Only the thread uses
+   * it.
+   */
   private String knownEvents = "";
 
   private record Damage(String table, String problems, long sinceNanos) {}
@@ -98,7 +106,10 @@ public final class FailoverChecks implements AutoCloseable {
     this.thread = Threads.workers("sql-verify-" + node.self().id(), 1, 1);
   }
 
-  /** The regions that together can check all rows of a table: one home in each domain. */
+  /**
+   * The regions that together can check all rows of a table: one home in each residency domain,
+   * preferably a home that has not failed over.
+   */
   public static List<Region> checkersOf(Directory directory, TableSpec table) {
     Set<Region> failed = directory.overrides().versions().failovers().keySet();
     List<Region> checkers = new ArrayList<>();
@@ -145,7 +156,8 @@ public final class FailoverChecks implements AutoCloseable {
     Store store = stores.storeOf(caller);
     String events = listEvents(store);
     Directory directory = stores.context().directory();
-    // Rows still change until the cuts and departures have ended.
+    // Waits while a failover is still undoing the writes after its cut, or a region is leaving the
+    // cluster, because rows change until then.
     if (events.isEmpty()
         || !directory.overrides().versions().openCuts().isEmpty()
         || directory.departures().stream().anyMatch(Departure::isPending)) {

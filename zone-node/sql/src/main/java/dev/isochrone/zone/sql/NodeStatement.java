@@ -40,7 +40,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The view depends on the read's {@code Guard}, which says what protects the read against other
  * writers. Reads without a guard use the statement's snapshot, if possible directly from this
- * node's replicas. Guarded reads may need a newer one.
+ * node's replicas. Guarded reads may need a newer one:
+ *
+ * <pre>
+ * guard     the read
+ * LOCK      locks its rows, and gets their newest versions
+ * PRESENCE  sees the present, and keeps its rows from being removed
+ * VALIDATE  fails the commit if its rows have changed
+ * CHILDREN  finds the rows that refer to removed rows by a foreign key
+ * CLOSED    sees the present of a table that the transaction has closed
+ * </pre>
+ *
+ * <p>The <b>node's transaction</b> is the coordinator's {@code Transaction} behind the owner.
+ * Direct reads don't need it, so it may not have begun yet. A transaction is <b>validated</b> if
+ * its commit checks all its reads: it is strong, and not at READ COMMITTED.
  *
  * <p>At READ COMMITTED, a statement that meets a conflict is undone, and runs again. Each run is an
  * <b>attempt</b>.
@@ -61,10 +74,16 @@ final class NodeStatement implements StoreStatement {
    */
   private DirectSnapshot direct;
 
-  /** The snapshot of its last search for children. */
+  /**
+   * The snapshot of the statement's last search for children, which reads with the guard {@code
+   * CHILDREN} use.
+   */
   private Optional<Transaction.View> children = Optional.empty();
 
-  /** Reads without a guard don't see the writes after this mark, which is open. */
+  /**
+   * Present while {@code hideWrites} runs. Reads without a guard then don't see the writes after
+   * this mark, so that {@code INSERT INTO t SELECT * FROM t} does not read its own rows.
+   */
   private Optional<WriteMark> hidden = Optional.empty();
 
   /**
@@ -72,9 +91,16 @@ final class NodeStatement implements StoreStatement {
    */
   private int lockMark;
 
-  /** The earliest time at which the statement has seen a row that it skipped for its lock. */
+  /**
+   * The earliest time at which the statement has seen a row that it skipped, because another
+   * transaction had its lock; {@code MAX} if it has skipped none.
+   */
   private HlcTimestamp skippedAt = HlcTimestamp.MAX;
 
+  /**
+   * Whether gets need only the keys of their rows now, so that updates of these rows are no
+   * conflict.
+   */
   private boolean readsKeysOnly;
 
   /** Null unless it or an outer statement may be undone, and run again. */
@@ -208,12 +234,12 @@ final class NodeStatement implements StoreStatement {
   }
 
   /**
-   * Runs a read, and waits while its table is sealed or a partition still copies history after a
-   * split.
+   * Runs a read. It waits while a staged commit that is about to publish has stopped the reads of
+   * its table, or while a partition still copies history after a split.
    *
    * <p>A statement that can run again needs no history if it takes a new snapshot, so it fails with
-   * {@code SNAPSHOT_TOO_OLD} instead. The first time it does that at once, and later only after a
-   * wait.
+   * {@code SNAPSHOT_TOO_OLD} instead of waiting for the copy. The first time it does that at once,
+   * and later only after a wait.
    */
   <T> Outcome<T> awaitRead(TableSpec table, Transaction.View in, Waiter.Attempt<T> read) {
     boolean isImpatient = attempts != null && !attempts.hasMetCopying;
@@ -276,7 +302,11 @@ final class NodeStatement implements StoreStatement {
     return hidden.isPresent() && transaction().isWrittenSince(hidden.get(), key);
   }
 
-  /** Locks rows of a table that the statement may have read. */
+  /**
+   * Locks rows of a table that the statement may have read. A row may have moved to another key if
+   * an update has changed a key after the earliest time at which the statement can have seen the
+   * row.
+   */
   List<LockedRow> lock(TableSpec table, List<PlacedKey> keys, RowLockMode mode, LockWait onLocked) {
     HlcTimestamp seenAt =
         skippedAt
@@ -304,6 +334,7 @@ final class NodeStatement implements StoreStatement {
     }
   }
 
+  /** Notes that a rollback to a savepoint has given back the locks after this mark. */
   void onUnlockedSince(int mark) {
     lockMark = Math.min(lockMark, mark);
   }
@@ -340,7 +371,11 @@ final class NodeStatement implements StoreStatement {
     }
   }
 
-  /** The snapshot of a strong statement. {@link LocalCopies} is that of a weak one. */
+  /**
+   * The snapshot of a strong statement, which reads at the leaders. A read at a further leader can
+   * move it to a later time, unless it is <b>pinned</b> in that region. {@link LocalCopies} is the
+   * snapshot of a weak statement, which reads this region's copies.
+   */
   private final class LeaderSnapshot implements Snapshot {
     @Override
     public Optional<HlcTimestamp> moment() {
@@ -366,6 +401,8 @@ final class NodeStatement implements StoreStatement {
 
     @Override
     public boolean covers(TableSpec table) {
+      // Ties are foreign keys that keep children in their parent's home. If one has become valid
+      // since the begin, the snapshot may be too old for a query that relies on it.
       return !(owner.options().isValidated() && owner.hasNewTies());
     }
 

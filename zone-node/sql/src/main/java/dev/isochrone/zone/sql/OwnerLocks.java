@@ -43,10 +43,15 @@ import java.util.function.Supplier;
 /**
  * The table and advisory locks of one <b>owner</b>: a connection, or a transaction of gRPC.
  *
- * <p><b>Weak</b> modes, which ordinary statements take, don't conflict with each other. They are only
- * noted at this node, unless a strong lock is in the way. Every other request needs a <b>claim</b>,
- * on which other nodes vote ({@link LockAttempt}). A claim is a lease, so it can be lost if this
- * node is cut off. The session then ends.
+ * <p><b>Weak</b> modes, which ordinary statements take, don't conflict with each other. They are
+ * only noted at this node, unless a lock in another mode, a <b>strong</b> one, is in the way. Every
+ * other request needs a <b>claim</b>, on which other nodes vote ({@link LockAttempt}). A claim is a
+ * lease, so it can be lost if this node is cut off. The session then ends.
+ *
+ * <p>Before its first lock of a table, this node <b>visits</b> one of the table's homes. So it
+ * learns the table's strong locks, and later strong requests learn that this node may have weak
+ * ones. After a fault a write can still get past a lock, so the owner <b>watches</b> the tables
+ * from which it excludes writers. Such a write counts as a loss of the lock.
  */
 final class OwnerLocks implements StoreLocks {
   private static final Refusal LOST =
@@ -219,7 +224,10 @@ final class OwnerLocks implements StoreLocks {
     }
   }
 
-  /** A node that has just started must first learn the locks that it has forgotten. */
+  /**
+   * A node that has just started must first learn the locks that it has forgotten. Before a lock
+   * for writing, it waits until it has collected the table's strong locks from other nodes.
+   */
   private void awaitCollected(NamedLock lock, Waiter cancellable) {
     LockKeeper keeper = context.locks().keeper();
     if (!keeper.started().isDone()) {
@@ -294,6 +302,7 @@ final class OwnerLocks implements StoreLocks {
     keepOnly(kept);
   }
 
+  /** Reduces each claim to these modes, and forgets the claims that keep none. */
   private void keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
     kept.forEach((own, modes) -> {
       if (own.isLost()) {

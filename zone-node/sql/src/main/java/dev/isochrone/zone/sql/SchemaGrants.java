@@ -18,20 +18,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Checks and audits the changes that one connection makes to tables. Its calls block. */
+/**
+ * Checks and audits the changes that one connection makes to tables with DDL. The caller first gets
+ * the permissions that a change needs from {@code needsOf}, and then runs the change through {@code
+ * audited}. Its calls block.
+ *
+ * @param locks the connection's table and advisory locks. They can be lost if this node is cut off,
+ * and no change starts then
+ */
 record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
   static final Refusal NOT_RECORDED =
       Refusal.of(
           RefusalCode.DISK_FULL, "this node can't write its audit log, so it starts no change");
 
   /**
-   * A permission that DDL needs on one table, with the name of the call of gRPC that does the same.
+   * A permission that DDL needs on one table.
+   *
+   * @param call the gRPC method that makes the same change, by which the check and the audit log
+   * name it
    */
   record Need(String call, Demand demand) {}
 
   /**
-   * The permissions that a change needs. Also refuses a window of history that the cluster does not
-   * allow.
+   * The permissions that a change needs. A changed table that has no state before the change is
+   * being undropped. Also refuses a window of history that the cluster does not allow.
    */
   List<Need> needsOf(TableChange change) {
     List<Need> needs = new ArrayList<>();
@@ -62,10 +72,12 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
         : List.of(load, onNew("Tables/CreateTable", successor));
   }
 
+  /** Whether the caller has all these permissions. */
   boolean meets(List<Need> needs) {
     return needs.stream().allMatch(need -> grants.caller().meets(need.demand()));
   }
 
+  /** Throws unless the caller has all these permissions. */
   void admit(List<Need> needs) {
     needs.forEach(
         need -> SqlErrors.throwIfRefused(grants.caller().admit(need.call(), need.demand())));
@@ -80,6 +92,10 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
         call, table, grants.whole(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));
   }
 
+  /**
+   * A need on a table. Grants on an index, sequence or hidden table go by the name of the table
+   * that it belongs to, so the demand then also has its own name.
+   */
   private static Need need(String call, TableSpec table, Target target) {
     String part = table.visibleName().equals(table.name()) ? "" : table.name().toString();
     return new Need(call, Demand.toChange(Action.SCHEMA, "sql", part).on(target));

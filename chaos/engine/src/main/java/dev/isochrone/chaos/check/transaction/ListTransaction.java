@@ -3,12 +3,13 @@ package dev.isochrone.chaos.check.transaction;
 import java.util.List;
 
 /**
- * A transaction that has read lists and appended to them. A strong read or a conditional write of
- * one row counts as a transaction, too.
+ * A transaction in a test's recorded history, in which each row is a list of numbers. It has read
+ * lists and appended to them. The order of a list's elements shows a checker in which order the
+ * appends happened. A strong read or a conditional write of one row counts as a transaction, too.
  *
  * @param readsNewest whether it has used locking or strong reads instead of a snapshot
  * @param acknowledgedNanos when its client learned that all its writes are applied; {@link #NEVER}
- *     if it did not
+ * if it did not
  * @param accesses in the order of its statements
  */
 public record ListTransaction(

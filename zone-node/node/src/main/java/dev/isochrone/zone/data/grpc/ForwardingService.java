@@ -43,6 +43,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     this.streams = streams;
   }
 
+  /** Serves the stream on which one other node sends its forwarded reads and writes. */
   @Override
   public StreamObserver<ForwardedOperations> converse(StreamObserver<OperationAnswers> observer) {
     return streams.ofGateway(observer);

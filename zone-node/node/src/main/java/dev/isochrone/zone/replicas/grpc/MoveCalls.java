@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** The calls of a node that moves logs. Thread-safe; never blocks. */
+/**
+ * The calls that a node makes while the replicas of a Raft log move between nodes. Thread-safe;
+ * never blocks.
+ */
 public record MoveCalls(ClusterId cluster, ControllerLink controllers, Channels channels) {
   /**
    * Asks a member for the members of its group. Only the leader knows them; the answer of another
@@ -35,7 +38,11 @@ public record MoveCalls(ClusterId cluster, ControllerLink controllers, Channels 
                     .collect(Collectors.toUnmodifiableSet())));
   }
 
-  /** Tells the controllers that a log has moved. A lost call is repeated by the caller. */
+  /**
+   * Tells the controllers that a log has moved. A lost call is repeated by the caller.
+   *
+   * @param version identifies the move
+   */
   public CompletableFuture<?> endMove(int log, long version) {
     return controllers.callLeader(
         DirectoriesGrpc.getEndMoveMethod(),

@@ -24,9 +24,11 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Fetches the state of a partition from another replica over gRPC.
+ * Fetches the <b>state</b> of a partition, the whole content of its store, from another replica
+ * over gRPC. The state arrives in pieces, which are kept on disk. A request names the pieces that
+ * earlier attempts have left, so that the sender can skip them.
  *
- * @param subject the partition with its present group
+ * @param subject names the partition and its present Raft group in a request
  * @param servers finds the current internal endpoint of a member
  * @param arrival stores the state on this replica's disk
  * @param onFetched takes the size of each piece; the fetch pauses until it returns

@@ -42,7 +42,8 @@ import java.util.function.Supplier;
 
 /**
  * {@code isochrone.v1.Access}: logins, users, roles and grants. Passwords are hashed here, so
- * controllers and their logs never see them.
+ * controllers and their logs never see them. Changes go to the leading controller, and are answered
+ * with the new version of the access policy.
  *
  * @param hasLegacy whether SQL has a role or privileges under a name, which a new user or role of
  * that name would inherit
@@ -150,6 +151,10 @@ public record AccessService(
             .losses(control.policy(), name -> rows.directory().table(name).map(rows::table)));
   }
 
+  /**
+   * Turns access control on or off. Turning it on is refused if the caller would not be an
+   * administrator then, and so could not turn it off again.
+   */
   private CompletableFuture<Outcome<Long>> setEnabled(SetEnabledRequest request) {
     Optional<Refusal> lockOut =
         request.getEnabled() && controllers.hasControllers()

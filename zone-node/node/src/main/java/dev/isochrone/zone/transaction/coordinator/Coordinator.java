@@ -63,6 +63,10 @@ public final class Coordinator {
   /** Statements wait behind a call for the time, so a silent leader must not hold it for long. */
   private static final Duration TIME_CALL_MAX = Duration.ofSeconds(1);
 
+  /**
+   * A request for a leader's time, from which a snapshot begins. Callers with equal questions share
+   * one call.
+   */
   private record TimeQuestion(int partition, Call.Moment.Covers covers) {}
 
   private final LocalNode self;
@@ -80,7 +84,10 @@ public final class Coordinator {
   private final SharedCalls<TimeQuestion, Outcome<Reply>> times = new SharedCalls<>(this::askTime);
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
-  /** By region, the latest time up to which its standbys have confirmed its writes. */
+  /**
+   * By region, the latest time up to which its standbys have confirmed its writes. All transactions
+   * of this node share what they learn of it.
+   */
   private final ConcurrentMap<Origin, HlcTimestamp> promised = new ConcurrentHashMap<>();
   private volatile TemporaryFile.Factory files =
       () -> {
@@ -155,8 +162,10 @@ public final class Coordinator {
   }
 
   /**
-   * Runs one attempt to commit under a new id. {@code status} reports that id as open only while
-   * the attempt runs, so recovery afterwards ends any prepares that the attempt has left.
+   * Runs one attempt to commit under a new id. A partition with an undecided prepare asks {@code
+   * status} whether its transaction is still open. {@code status} reports this id as open only
+   * while the attempt runs, so the partitions afterwards end any prepares that the attempt has
+   * left.
    */
   <T> Step<T> attempt(TimeLimit deadline, Step.Next<TransactionId, T> commit) {
     return calls
@@ -299,8 +308,9 @@ public final class Coordinator {
   }
 
   /**
-   * Lists the next row locks of this node's transactions, by transaction and key, for a new leader
-   * that collects the locks of its slots.
+   * Lists the next row locks of this node's transactions, by transaction and key. A leader keeps
+   * row locks only in memory, so a new leader collects the locks of its slots from the
+   * coordinators.
    */
   public Reply holdings(Call.Collect wanted) {
     newLeaders.onCollection();

@@ -23,7 +23,10 @@ final class RoundTrips {
   private final Calls calls;
   private final AtomicInteger count = new AtomicInteger();
 
-  /** The number of the round trip whose calls {@link #together} is starting; else 0. */
+  /**
+   * While {@link #together} is starting calls, the number of the round trip that they share; else
+   * 0.
+   */
   private final AtomicInteger starting = new AtomicInteger();
 
   private volatile @Nullable ReplyListener listener;
@@ -37,8 +40,8 @@ final class RoundTrips {
   }
 
   /**
-   * Starts the steps of a lazy stream, and waits for all. The calls that leave meanwhile count
-   * once, even if one is answered before the next has left.
+   * Starts the steps of a lazy stream, and waits for all. The calls that are sent meanwhile count
+   * as one round trip, even if one is answered before the next is sent.
    */
   <T> Step<List<T>> together(Stream<Step<T>> steps) {
     boolean isOutermost = starting.compareAndSet(0, count.get() + 1);
@@ -51,7 +54,10 @@ final class RoundTrips {
     }
   }
 
-  /** Sends calls that may be repeated together, and returns their replies in this order. */
+  /**
+   * Sends these calls together, and returns their replies in the order of the requests. The calls
+   * must be safe to repeat.
+   */
   Step<List<Reply>> sendAll(List<Request> requests, TimeLimit deadline) {
     return together(
         requests.stream()
@@ -71,6 +77,10 @@ final class RoundTrips {
         : reply.always(() -> count.accumulateAndGet(trip, Math::max));
   }
 
+  /**
+   * Tells this listener of the replies to later calls, as {@code EXPLAIN ANALYZE} needs. Empty
+   * removes the listener.
+   */
   void measure(Optional<ReplyListener> next) {
     listener = next.orElse(null);
   }

@@ -15,8 +15,9 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.Optional;
 
 /**
- * A range that a transaction has scanned in one partition of a region, with the digest by which the
- * commit validates it.
+ * A range that a transaction has scanned in one partition of a region, with a <b>digest</b> of the
+ * keys and versions that the scan has found. The commit validates the read by comparing that digest
+ * with the range's present one.
  *
  * <p>Most ranges are by slot: their keys are contiguous in the store. A range <b>by tuple</b> is in
  * the order of primary keys, and has rows of all the slots that it names.
@@ -61,6 +62,10 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     return firstSegment(routes).filter(segment -> !isWithin(segment)).isPresent();
   }
 
+  /**
+   * The part of this range that has these keys and begins at this slot, with the digest of that
+   * part.
+   */
   ScannedRange part(Slot from, StoredKeyRange keys, Digest digest) {
     return new ScannedRange(region, from, new Call.RangeRead(read.range().withKeys(keys), digest));
   }

@@ -4,8 +4,9 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.RefusedException;
 
 /**
- * An encrypted file that disappears when it is closed or the process ends. Its calls may block. A
- * refusal loses only the bytes since the last flush. Not thread-safe.
+ * An encrypted file that disappears when it is closed or the process ends. Large transactions keep
+ * their writes in such files. Its calls may block. If a call is refused, only the bytes appended
+ * since the last flush are lost. Not thread-safe.
  */
 public interface TemporaryFile {
   /** Creates empty files. Thread-safe. */

@@ -23,25 +23,34 @@ import java.util.stream.Stream;
  * Learns and spreads the verdicts of transactions without their coordinators, also when a region is
  * silent or failed over. Thread-safe; never blocks.
  *
+ * <p>A partition needs the verdict if it has a <b>prepare</b>, a transaction's writes to its own
+ * rows, or an <b>intent</b>: the writes to another region, kept in case this region becomes the
+ * heir.
+ *
  * <p>The <b>primary</b> is the participant that commits first, and keeps the <b>verdict</b>. A
  * commit over regions is final only once the <b>deputy</b>, a participant in another region, has
  * logged it too. If one of the two is silent or <b>lost</b> (gone, or failed over), the global
  * directory decides through {@link Appeals}: the primary proposes to commit, and any other
- * partition proposes to abort, unless the deputy has committed. Transactions from below format
- * level 5 can't appeal, so there the survivor decides alone.
+ * partition proposes to abort, unless the deputy has committed. The first proposal becomes the
+ * <b>ruling</b>. Before a proposal, the primary or deputy logs a <b>promise</b> to leave the
+ * outcome to the directory. Transactions from below format level 5 can't appeal, so there the
+ * survivor decides alone.
  */
 public record Verdicts(Calls calls, Appeals appeals) {
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
   private static final Step<Reply> ABORTED = Step.done(new Reply.Aborted());
 
   /**
-   * Learns the verdict for a prepare or an intent. Answers as {@link Call.Inquire} does.
+   * Learns the verdict for a prepare or an intent. Answers as {@link Call.Inquire} does: {@code
+   * Done} if the transaction has committed, {@code Aborted}, or {@code Waiting} while it is
+   * undecided.
    *
    * @param isOverdue whether the primary has been silent for long enough to appeal
    */
   Step<Reply> ask(OriginPartition asker, TransactionCommand.Part part, boolean isOverdue) {
     Routes routes = calls.routes();
     Deciders deciders = part.deciders();
+    // The successor of a partition is the partition itself, or the one into which it has merged.
     OriginPartition primary = routes.successor(deciders.primary());
     Optional<OriginPartition> deputy =
         deciders.deputy().map(routes::successor).filter(each -> !isLost(routes, each, deciders));

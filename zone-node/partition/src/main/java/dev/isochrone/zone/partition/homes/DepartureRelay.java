@@ -41,7 +41,12 @@ public final class DepartureRelay {
     }
   }
 
-  /** Proposes the next rows for the outbox, like {@code PeerCopier.next}. */
+  /**
+   * Proposes the next rows for the outbox.
+   *
+   * @return completes when they are in the outbox or were refused; call this method again then.
+   * Empty if there is nothing to do now, for example because the peers must catch up first
+   */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     PartitionMetadata metadata = replica.metadata();
     Departures departures = metadata.parts().departures();
@@ -53,9 +58,13 @@ public final class DepartureRelay {
   }
 
   /**
-   * Whether the rows of departed regions must wait, because a cut is open, or the directory lacks a
-   * departure of the log and so may lack a cut. An heir refuses the failed region's versions during
-   * a cut, so the link would stop in front of a freeze that the revert needs.
+   * Whether the rows of departed regions must not be sent yet. That is so while a cut is
+   * <b>open</b>: its heirs are still reverting the failed region's later writes. An heir refuses
+   * the failed region's versions meanwhile, so the link would stop in front of a freeze that the
+   * revert needs.
+   *
+   * <p>The rows also wait if the log knows a departure that the directory lacks, because that
+   * directory may lack a cut too.
    */
   public static boolean mayMeetCut(Directory directory, Replica replica) {
     return !directory.overrides().versions().openCuts().isEmpty()
@@ -65,7 +74,8 @@ public final class DepartureRelay {
 
   /**
    * Whether a row may have something to relay. Every multi-master row, and every row with conflict
-   * records, is left to apply, which looks at its siblings and records.
+   * records, counts as such. The replicas look at its siblings and records when they apply the
+   * relay's command.
    */
   private boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
     ActiveRule rule = metadata.parts().rules().get(row.key().tableId());

@@ -16,8 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Applied writes that wait until peer regions have applied them, too. The partition's log records
- * what the peers have. Thread-safe; callers limit the number of waits.
+ * Applied writes that wait until peer regions have applied them, too, for example for a write
+ * concern. The partition's log records what the peers have.
+ *
+ * <p>A wait's {@code PeerQuorum} says which peers count and how many are required. It may also
+ * require that they have <b>resolved</b> a time: promised that no failover reverts this region's
+ * versions up to that time. Thread-safe; callers limit the number of waits.
  */
 final class PeerWaits {
   private record Wait(

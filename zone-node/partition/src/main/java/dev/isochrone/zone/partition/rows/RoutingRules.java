@@ -28,15 +28,25 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The parts of a partition's state that apply consults for writes and replicated changes. Above
- * all, it checks that a write was routed by the table's current rule and home version.
+ * The parts of a partition's state that it consults when it applies writes and replicated changes
+ * from its log. Above all, this record checks that a write was routed by the table's current rule
+ * and home version.
+ *
+ * <p>A table's <b>rule</b> says how its rows are routed. Applying an entry can't read the
+ * directory, so the rules reach the partition through its log. Each write names the versions of the
+ * rule and of the homes by which its sender routed it.
  *
  * @param rules the routing rule of each table, by table id
+ * @param identity which partition this is, and which rows belong to it
  * @param peers the other regions, also removed ones, whose siblings stay in rows
+ * @param departures the regions that are leaving the cluster, are lost, or were removed
  * @param freeze the last freeze in the log
- * @param received the metadata before the present entry, for its cursors
- * @param unverified the spans of time that the log has skipped at starts, and that some peer has
- * not been compared with. While there are any, the disks may be older ones
+ * @param received the metadata before the present entry. Its cursors say what the partition has
+ * received from other regions
+ * @param unverified the spans of time that the log has skipped when the partition started, and that
+ * some peer has not been compared with. While there are any, the disks may be older ones
+ * @param forgotten what the partition remembers of the deleted multi-master rows that it has
+ * removed, so that a new write of such a row still replaces the deletion
  */
 public record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
@@ -118,6 +128,8 @@ public record RoutingRules(
       return Optional.of(DepartureRefusals.HOME_MOVING);
     }
     int routedRule = mutation.routedBy().ruleVersion();
+    // A write is outdated if its directory is from before the table's last relocation (relocatedAt
+    // is a home version, or 0). If the table has homes, the same holds for the last freeze.
     int homeVersionMin =
         Math.max(rule.relocatedAt(), rule.locality().isHomed() ? freeze.homeVersion() : 0);
     // A relocation's rule must be in the log before the rows that it routes. Otherwise the link of

@@ -15,7 +15,10 @@ public interface RowObserver {
 
   /** Why a row changes. */
   enum Cause {
-    /** This region made a version: for a client, an operator, or over a late change. */
+    /**
+     * This region made a version: for a client, for an operator, or as an heir to override a late
+     * write.
+     */
     WRITE,
     /** A version came from another region, by a link or by a restore. */
     REPLICATION,

@@ -33,12 +33,25 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies a {@link SplitStep}: the parent stops serving some slots, the child gets their rows and
- * begins to serve, and the parent removes them. It passes ABSORB and TAKE, the last steps of a
- * merge, to {@link MergeApplier}. Used by the apply thread.
+ * Applies a {@link SplitStep} from a partition's log. A split creates a child partition from some
+ * slots of a parent, and a merge returns a child's slots to the parent. The <b>giver</b> stops
+ * serving the slots, and the <b>taker</b> gets their rows. Used by the apply thread.
+ *
+ * <pre>
+ * step     applied by  effect
+ * GIVE     giver       stops serving the slots, and notes their transfer
+ * SYNC     taker       copies rows, also while the giver still changes them
+ * ADOPT    child       copies the next entries of the parent's store
+ * BEGIN    child       gets its identity, and serves the slots
+ * RELEASE  parent      removes the rows that the child has got
+ * </pre>
+ *
+ * <p>A step that copies names the place in the copy after which it continues. It applies only if
+ * that equals {@code split().adopted()}, so a repeated step has no effect. ABSORB and TAKE, the
+ * last steps of a merge, go to {@link MergeApplier}.
  *
  * @param before the partition's metadata before the step
- * @param transactions takes the intents and verdicts that are copied
+ * @param transactions takes the copied records of open transactions, such as intents and verdicts
  */
 record SplitApplier(
     PartitionMetadata before,
@@ -184,6 +197,8 @@ record SplitApplier(
         rows.replace(key.key(), row, Optional.empty(), RowObserver.Cause.TRANSFER);
       }
       case REQUESTS -> sessions.adopt(SessionCodec.read(entry), entryAt);
+      // A verdict is the recorded outcome of a transaction. Its deputy is a participant in another
+      // region, which keeps a second verdict.
       case LOCKS -> { // A verdict stays with the parent, which may still wait for its deputy.
         if (LockKeyspace.numberOf(entry.key()) != LockKeyspace.VERDICT) {
           transactions.accept(Keyspaces.LOCKS.read(entry));
@@ -217,9 +232,10 @@ record SplitApplier(
     PartitionMetadata parent = transfer.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
-    // A child that FORK has created has the rules that fit its rows. A child that has copied its
-    // rows may have some of tables that the parent has cleared since, so it clears these tables
-    // itself.
+    // The rules say how each table's rows are routed, and whether a dropped table is cleared. A
+    // child that the parent's FORK step has created from its files has the rules that fit its rows.
+    // A child that has copied its rows may have some of tables that the parent has cleared since,
+    // so it clears these tables itself.
     SortedMap<Integer, ActiveRule> rules =
         before.parts().rules().isEmpty()
             ? ActiveRules.reattach(parent.parts().rules())

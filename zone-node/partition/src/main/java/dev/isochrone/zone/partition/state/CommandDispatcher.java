@@ -47,8 +47,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Hands each command of an entry to the handler of its family, keeps the time of the log, and joins
- * the handlers' parts into the partition's metadata. Only the apply thread may use it.
+ * Applies the entries of a partition's log. Commands come in <b>families</b>, such as those of
+ * rows, transactions and splits, and each family's handler owns a part of the partition's metadata.
+ * This class hands each command of an entry to the handler of its family, keeps the time of the
+ * log, and joins the handlers' parts into the metadata. Only the apply thread may use it.
  */
 final class CommandDispatcher implements StateView {
 
@@ -61,7 +63,14 @@ final class CommandDispatcher implements StateView {
 
   private final RowHandler rowHandler;
   private final OutboxHandler outbox;
+  /**
+   * Applies the commands that give the partition its identity and the routing rules of its tables.
+   */
   private final PreambleHandler preamble;
+  /**
+   * Applies the commands about changes that the partition may have lost by a start from older
+   * disks.
+   */
   private final LossHandler losses;
   private final OwnershipHandler homes;
   private final SlotHandler splits;
@@ -69,10 +78,15 @@ final class CommandDispatcher implements StateView {
   private final OpenTransactions open = new OpenTransactions();
   private final TransactionHandler transactions;
 
+  /** The metadata after the last applied entry, and so before the present one. */
   private PartitionMetadata before;
   private LogPosition applied;
   private PartitionMetadata.Time time = PartitionMetadata.Time.NONE;
   private HlcTimestamp entryAt = HlcTimestamp.MIN;
+  /**
+   * The time of the present command. It begins at the entry's time, and rises after each command
+   * that uses a timestamp.
+   */
   private HlcTimestamp commandAt = HlcTimestamp.MIN;
 
   /** Continues from the store's content, which has this metadata. */
@@ -101,6 +115,10 @@ final class CommandDispatcher implements StateView {
     load(stored.identity(), stored.time(), stored.parts());
   }
 
+  /**
+   * Gives the handlers their parts of the metadata: at the start, and when a step of a split or
+   * merge has changed the parts.
+   */
   private void load(
       Optional<PartitionIdentity> identity,
       PartitionMetadata.Time time,
@@ -143,6 +161,7 @@ final class CommandDispatcher implements StateView {
       commandAt = command.usesTimestamp() ? commandAt.next() : commandAt; // Also if refused.
     }
     if (freeze().homeVersion() != before.parts().freeze().homeVersion()) {
+      // A hold keeps all writers out of an empty table until the next freeze.
       transactions.endHolds();
     }
     HlcTimestamp resolved = open.resolved(closed);
@@ -150,7 +169,10 @@ final class CommandDispatcher implements StateView {
     boolean hasOutboxChanges = appender.endEntry();
     sessions.endEntry(entry.at());
     store.trimOutbox(outbox.trimmed()); // The store has the entry's own changes only now.
-    // Changes from a peer can create changes of our own, so check for these too.
+    // Advances the announced watermark: the outbox position and the times that peers may be sent.
+    // An entry that only records what peers sent is not announced, or two idle regions would answer
+    // each other without end. But changes from a peer can create changes of our own, so check for
+    // these too.
     if (hasOutboxChanges || entry.isAnnounced()) {
       time =
           new PartitionMetadata.Time(

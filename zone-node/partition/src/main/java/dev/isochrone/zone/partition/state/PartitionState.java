@@ -80,19 +80,22 @@ public final class PartitionState {
   }
 
   /**
-   * When this replica has got rows that others had served. Read it after {@link #metadata}.
-   * Thread-safe.
+   * When this replica has last got rows that another partition or region had served, for example by
+   * a split or a move of homes. Read it after {@link #metadata}. Thread-safe.
    */
   public RowArrivals arrivals() {
     return arrivals;
   }
 
-  /** The prepares and verdicts. Thread-safe. */
+  /** The transactions that are prepared here, and the recorded outcomes (verdicts). Thread-safe. */
   public OpenTransactions transactions() {
     return dispatcher.transactions();
   }
 
-  /** See {@link RowHandler#validate}. Thread-safe; waits for the disk, and for a running entry. */
+  /**
+   * Refuses this partition's share of a write to several partitions unless it could be written now;
+   * see {@link RowHandler#validate}. Thread-safe; waits for the disk, and for a running entry.
+   */
   public synchronized Optional<Refusal> validate(SessionSequence session, List<Mutation> share) {
     return dispatcher.rowHandler().validate(session, share);
   }
@@ -107,6 +110,7 @@ public final class PartitionState {
     if (!position.isAfter(metadata.applied())) {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }
+    // From here on, dispatcher.before() is the metadata after this entry: before the next one.
     List<ApplyResult> results = dispatcher.apply(position, entry);
     // The entry has given slots away, or has taken some.
     if (!dispatcher.before().parts().split().since().equals(metadata.parts().split().since())) {

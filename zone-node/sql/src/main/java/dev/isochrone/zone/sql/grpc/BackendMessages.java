@@ -23,7 +23,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates backends to messages, and back. */
+/**
+ * Translates a node's backends to the messages of {@code ListBackends}, and back. A <b>backend</b>
+ * is a row of {@code pg_stat_activity}: a session, or a transaction without a known session, here
+ * with its locks. Times travel as milliseconds since 1970, with 0 for none.
+ */
 final class BackendMessages {
   private BackendMessages() {}
 

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Translates observed statements to messages, and back. */
+/**
+ * Translates observed statements to the messages of {@code ListStatements}, and back. An observed
+ * statement counts the calls of one statement at one node, and has its footprint: how it finds and
+ * writes rows. The advice on localities works from these.
+ */
 final class ObservedMessages {
   private ObservedMessages() {}
 

@@ -26,8 +26,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file that lists what a replica's history durably has: for each table its floor, before which
- * reads are refused, and its segment files with their lengths. Files and bytes that it does not
- * list don't count, so a torn write needs no repair.
+ * reads are refused, and its segment files with their lengths. A <b>segment</b> is a file of former
+ * versions of one table's rows. Files and bytes that the manifest does not list don't count, so a
+ * torn write needs no repair.
+ *
+ * <p>After a split, parent and child <b>share</b> segment files through hard links. Each then
+ * ignores the entries of the other's slots, its <b>hidden</b> slots. A random file id is equal in
+ * all replicas that share a file.
  *
  * @param position history has seen all log entries up to here
  * @param tables by id. A table that is missing has never changed
@@ -40,9 +45,10 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("manifest of history", 1);
   private static final int SEGMENT_BYTES = 28;
 
-  /** A flag in the size of a segment. */
+  /** A flag in the stored size of a segment: one of its entries says that a row was erased. */
   private static final int HAS_ERASURE = 1 << 31;
 
+  /** Encodes the manifest; with the part about shared files only if {@code canShare}. */
   Bytes encode(boolean canShare) {
     return FORMAT.encode(out -> {
       out.u64(position.term()).u64(position.index() + 1).varint(tables.size());

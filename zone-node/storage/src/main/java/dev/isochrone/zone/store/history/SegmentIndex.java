@@ -16,8 +16,12 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * Finds the blocks of a segment that may have entries of a row. Readers build it, so that a write
- * pays nothing for it. Immutable; it takes 8 bytes for each distinct row of each block.
+ * Finds the blocks of a segment that may have entries of a row. A <b>segment</b> is a file of a
+ * table's history, and consists of blocks. Each <b>entry</b> in a block says what a row was until a
+ * greater version replaced it.
+ *
+ * <p>Readers build the index, so that a write pays nothing for it. Immutable; it takes 8 bytes for
+ * each distinct row of each block.
  */
 final class SegmentIndex {
   static final SegmentIndex EMPTY = new SegmentIndex(List.of(), new long[0]);
@@ -25,7 +29,11 @@ final class SegmentIndex {
   /**
    * A block of a segment.
    *
+   * @param span the period that its entries cover
    * @param byOrigin the spans of each region's changes. They lie far apart while a link catches up
+   * @param hasOvertaken whether an entry's old version arrived after the greater one, as it can
+   * when the row's home has moved
+   * @param hasErasure whether an entry says that its row was erased
    */
   record Block(
       int offset,

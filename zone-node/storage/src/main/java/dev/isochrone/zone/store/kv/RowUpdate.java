@@ -16,13 +16,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a batch does to one row, in the form that runs store. In the engine's own form, a row's key
- * ends with its version, so an overwrite is a put of the new key and a deletion of the old one.
- * This record joins the two.
+ * What a batch of writes does to one row, in the form that runs store. Callers of the storage
+ * engine use another form, {@code KvChange}. There a row's key ends with its version, so an
+ * overwrite is a put of the new key and a deletion of the old one. This record joins the two
+ * changes.
  *
- * @param value the new version, encoded as at the end of a {@link RowKey}, and then its record.
- * Empty for a removal
- * @param before the version that the engine has, without its record. Empty if it has none
+ * @param value the new version, encoded as at the end of a {@link RowKey}, and then the row's
+ * stored content. Empty for a removal
+ * @param before the encoded version that the engine has before the batch, without the content.
+ * Empty if the engine lacks the row
  */
 public record RowUpdate(StoredKey key, Bytes value, Bytes before) {
   /**
@@ -61,7 +63,10 @@ public record RowUpdate(StoredKey key, Bytes value, Bytes before) {
         : new RowUpdate(key, value, version);
   }
 
-  /** The same as changes of the family {@code ROWS}. */
+  /**
+   * Converts this update back to a put and a deletion in the column family {@code ROWS}. The
+   * deletion is left out if the put has the same version, and so overwrites the old key.
+   */
   public List<KvChange> toChanges() {
     List<KvChange> changes = new ArrayList<>(2);
     if (!value.isEmpty()) {

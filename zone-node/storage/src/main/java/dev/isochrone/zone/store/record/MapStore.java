@@ -22,27 +22,35 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Reads and writes a sorted map in one column family of the engine. */
+/**
+ * Reads and writes a sorted map in one column family of a partition's storage engine. The maps are
+ * small parts of the partition's metadata, and are read whole. Each value is stored in an {@code
+ * Envelope}, which adds a format number and a checksum.
+ */
 record MapStore<K extends Comparable<K>, V>(
     ColumnFamily family, EntryCodec<K> keys, EntryCodec<V> values) {
+  /** How far this partition has applied the changes of each partition of other regions. */
   static final MapStore<OriginPartition, Cursor> CURSORS =
       new MapStore<>(
           ColumnFamily.CURSORS,
           new EntryCodec<OriginPartition>((out, key) -> key.write(out), OriginPartition::read),
           new EntryCodec<Cursor>(MapStore::write, MapStore::readCursor));
 
+  /** How far each other region has acknowledged this partition's outbox. */
   static final MapStore<Origin, PeerProgress> PEERS =
       new MapStore<>(
           ColumnFamily.PEERS,
           new EntryCodec<Origin>((out, key) -> out.origin(key), ByteReader::origin),
           new EntryCodec<PeerProgress>(MapStore::write, MapStore::readPeer));
 
+  /** The routing rule of each table, by table id. */
   static final MapStore<Integer, ActiveRule> RULES =
       new MapStore<>(
           ColumnFamily.RULES,
           new EntryCodec<Integer>((out, key) -> out.u32(key), in -> in.nonNegativeInt("table id")),
           new EntryCodec<ActiveRule>(RuleCodec::write, RuleCodec::read));
 
+  /** The number of live rows, by table and by the origin of their newest versions. */
   static final MapStore<RowCountKey, Long> COUNTS =
       new MapStore<>(
           ColumnFamily.COUNTS,
@@ -52,10 +60,13 @@ record MapStore<K extends Comparable<K>, V>(
           new EntryCodec<Long>(
               (out, rows) -> out.u64(rows), in -> in.nonNegativeLong("live rows")));
 
-  /** A flag in a peer's state: replication is paused. */
+  /** A flag in the stored byte of a peer's state: replication to the peer is paused. */
   private static final int PAUSED = 0x10;
 
-  /** A flag in a peer's state: a copy follows. */
+  /**
+   * A flag in the same byte: the peer is getting a copy of all rows, and the progress of that copy
+   * is stored after the other fields.
+   */
   private static final int HAS_COPY = 0x20;
 
   /** Encodes the keys or the values of a map. */

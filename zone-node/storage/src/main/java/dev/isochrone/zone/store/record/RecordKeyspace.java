@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A keyspace of {@link StoredRecord}s. A record can belong to a row, which need not exist, and then
- * moves with that row's slot. Memtables, flushes, checksums and reads are the same for all such
- * keyspaces.
+ * One kind of {@link StoredRecord}, the entries of a replica's store that are not rows, such as
+ * conflict records. Each kind is a <b>keyspace</b>, with a column family of its own. A record can
+ * belong to a row, which need not exist, and then moves with that row's slot. Memtables, flushes,
+ * checksums and reads are the same for all such keyspaces.
  *
- * <p>A state stream limits sizes: a key to a stored key and 16 bytes, a body to about a row with
- * its key.
+ * <p>The stream that copies a whole store to another replica limits the sizes. A record's key may
+ * be as long as a row's stored key plus 16 bytes, and its body about as large as a row with its
+ * key.
  */
 public abstract class RecordKeyspace implements Keyspace {
   /** The row to which the record with this key belongs; empty if it stays with its partition. */
@@ -22,7 +24,7 @@ public abstract class RecordKeyspace implements Keyspace {
   /** Verifies the content of a record whose checksum is right. */
   protected abstract void verifyContent(StoredRecord record) throws FormatException;
 
-  /** Whether the partition's digest covers this record. */
+  /** Whether the partition's digest, the checksum of its content, covers this record. */
   protected boolean isInDigest(StoredRecord record) {
     return true;
   }

@@ -11,12 +11,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
- * Opens the engines of replicas: runs, and encrypted records in the same directory.
+ * Opens the storage engines of replicas. Such an engine keeps its rows in runs. It keeps all other
+ * records, encrypted, in a second engine in the same directory.
  *
- * @param records opens the engines for all other records, without encryption
- * @param mayConvert whether the format level allows runs. A store that has runs keeps them
- * @param isIndex whether a table is an index, and the format level lets it go without tuple entries
- * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}
+ * @param records opens that second engine, without encryption, which this class adds
+ * @param mayConvert whether the format level allows runs, so that a store of an earlier release may
+ * move its rows into them. A store that has runs keeps them
+ * @param isIndex whether the table with this id is an index, and the format level lets it go
+ * without <b>tuple entries</b>. Runs order rows by slot, so other tables have such an entry for
+ * each row, which orders the table by primary key
+ * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}, which store many
+ * entries of the outbox as one record
  */
 public record RunEngines(
     EngineOpener records,
