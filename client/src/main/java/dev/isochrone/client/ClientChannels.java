@@ -119,7 +119,7 @@ final class ClientChannels {
   }
 
   private CompletableFuture<IssuedToken> login(SignIn.Password password, List<Address> servers) {
-    return new FailoverCall<>(
+    return new AnyServerCall<>(
             channels,
             AccessGrpc.getLoginMethod(),
             LoginRequest.newBuilder()

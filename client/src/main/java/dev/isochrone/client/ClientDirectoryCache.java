@@ -90,7 +90,7 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** Returns the cluster as the first of these servers that answers describes it. */
   static CompletableFuture<ClusterDescription> describe(
       Channels channels, List<Address> servers, long knownVersion, TimeLimit deadline) {
-    return new FailoverCall<>(
+    return new AnyServerCall<>(
             channels,
             ClusterGrpc.getDescribeMethod(),
             DescribeRequest.newBuilder().setKnownVersion(knownVersion).setKnowsSplits(true).build(),

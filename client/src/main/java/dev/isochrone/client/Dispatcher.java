@@ -255,7 +255,7 @@ final class Dispatcher implements AutoCloseable {
                 config.endpoints().stream())
             .distinct()
             .toList();
-    return new FailoverCall<>(
+    return new AnyServerCall<>(
             channels,
             DataGrpc.getOpenSessionMethod(),
             RequestWire.toOpenSession(

@@ -307,7 +307,7 @@ public final class Failovers {
    * one thread, with a short queue.
    */
   private static <Q, V> Map<Q, CompletableFuture<V>> count(
-      Directory directory, Map<Q, NodeId> queries, Function<Q, FailoverCall<?, ?, V>> calls) {
+      Directory directory, Map<Q, NodeId> queries, Function<Q, AnyServerCall<?, ?, V>> calls) {
     Map<NodeId, NodeEntry> nodes = new HashMap<>();
     directory.regions().values().forEach(region -> nodes.putAll(region.nodes()));
     Map<Q, CompletableFuture<V>> pending = new HashMap<>();

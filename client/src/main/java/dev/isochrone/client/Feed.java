@@ -214,7 +214,7 @@ public final class Feed {
       RefusedException failure = e;
       for (Endpoint node : nodes.stream().filter(each -> !isAvoided(each)).toList()) {
         try {
-          return ask(List.of(node), request, FailoverCall.attemptDeadline(deadline));
+          return ask(List.of(node), request, AnyServerCall.attemptDeadline(deadline));
         } catch (RefusedException other) { // A node that may soon serve the feed has the last word.
           failure = PASSING.contains(other.refusal().code()) ? other : failure;
         }

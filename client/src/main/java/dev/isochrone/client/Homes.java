@@ -151,7 +151,7 @@ public final class Homes {
     List<Address> nodes = nodesThatMayHold(table, scope);
     boolean mayHaveMoved = false;
     for (int attempt = 0; ; attempt++) {
-      TimeLimit limit = nodes.size() > 1 ? FailoverCall.attemptDeadline(deadline) : deadline;
+      TimeLimit limit = nodes.size() > 1 ? AnyServerCall.attemptDeadline(deadline) : deadline;
       try {
         return IsochroneClient.join(
             client

@@ -416,12 +416,12 @@ public final class IsochroneClient implements AutoCloseable {
       MethodDescriptor<Q, A> method,
       Q request,
       Function<A, Outcome<V>> parser,
-      Function<FailoverCall<Q, A, V>, CompletableFuture<V>> send)
+      Function<AnyServerCall<Q, A, V>, CompletableFuture<V>> send)
       throws RefusedException {
     TimeLimit deadline = newDeadline();
     TimeLimit lastAttempt = TimeLimit.in(deadline.remaining().dividedBy(2), deadline.ticker());
     while (true) {
-      FailoverCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
+      AnyServerCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
       try {
         return answerOf(send.apply(call));
       } catch (RefusedException e) {
@@ -462,7 +462,7 @@ public final class IsochroneClient implements AutoCloseable {
       throws RefusedException {
     TimeLimit deadline = newDeadline();
     while (true) {
-      FailoverCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
+      AnyServerCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
       try {
         return answerOf(call.send(servers));
       } catch (RefusedException e) {
@@ -513,7 +513,7 @@ public final class IsochroneClient implements AutoCloseable {
    * nodes that did not answer.
    */
   Map<NodeId, Directory> fetchDirectories(Collection<NodeEntry> nodes, TimeLimit deadline) {
-    TimeLimit timeLimit = FailoverCall.attemptDeadline(deadline);
+    TimeLimit timeLimit = AnyServerCall.attemptDeadline(deadline);
     Map<NodeId, Directory> fetched = new TreeMap<>();
     askEach(
             nodes,
@@ -532,7 +532,7 @@ public final class IsochroneClient implements AutoCloseable {
    * refusal instead. The first measurement includes connecting.
    */
   public SortedMap<NodeId, Outcome<Duration>> roundTrips() {
-    TimeLimit deadline = FailoverCall.attemptDeadline(newDeadline());
+    TimeLimit deadline = AnyServerCall.attemptDeadline(newDeadline());
     long version = directory().version(); // The answers omit a known directory, so they are small.
     return askEach(
         nodes(),
@@ -557,12 +557,12 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /** Creates a call that tries one server after another. */
-  <Q, A, V> FailoverCall<Q, A, V> failoverCall(
+  <Q, A, V> AnyServerCall<Q, A, V> failoverCall(
       MethodDescriptor<Q, A> method,
       Q request,
       Function<A, Outcome<V>> parser,
       TimeLimit deadline) {
-    return new FailoverCall<>(channels, method, request, parser, deadline);
+    return new AnyServerCall<>(channels, method, request, parser, deadline);
   }
 
   /** Transfers the leadership of partitions. */
@@ -670,7 +670,7 @@ public final class IsochroneClient implements AutoCloseable {
 
   private Map<NodeId, CompletableFuture<NodeStatus>> requestStatus(
       Collection<NodeEntry> nodes, StatusRequest request) {
-    TimeLimit deadline = FailoverCall.attemptDeadline(newDeadline());
+    TimeLimit deadline = AnyServerCall.attemptDeadline(newDeadline());
     return sendToEach(
         nodes,
         node ->

@@ -102,7 +102,7 @@ public final class LostTransactions {
     TimeLimit deadline = client.newDeadline();
     while (true) {
       try {
-        FailoverCall<Q, A, A> call = client.failoverCall(method, request, Outcome::done, deadline);
+        AnyServerCall<Q, A, A> call = client.failoverCall(method, request, Outcome::done, deadline);
         return IsochroneClient.join(call.sendOnce(IsochroneClient.addresses(nodes)));
       } catch (RefusedException e) {
         if (e.refusal().kind() != RefusalKind.LATER

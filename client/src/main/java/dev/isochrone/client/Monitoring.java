@@ -58,7 +58,7 @@ public final class Monitoring {
   /** The load of each node after this time, for up to an hour, the oldest first. */
   public SortedMap<NodeId, Outcome<List<NodeSample>>> samples(long afterMillis) {
     SamplesRequest request = SamplesRequest.newBuilder().setAfterMillis(afterMillis).build();
-    TimeLimit deadline = FailoverCall.attemptDeadline(client.newDeadline());
+    TimeLimit deadline = AnyServerCall.attemptDeadline(client.newDeadline());
     return IsochroneClient.askEach(
         client.nodes(),
         node ->
@@ -71,7 +71,7 @@ public final class Monitoring {
   /** Reads a row eventually from each of its copies. Each answer states the age of that copy. */
   public SortedMap<Region, Outcome<ReadAnswer>> readCopies(
       TableName table, Key key, List<RegionCopy> copies) {
-    TimeLimit deadline = FailoverCall.attemptDeadline(client.newDeadline());
+    TimeLimit deadline = AnyServerCall.attemptDeadline(client.newDeadline());
     Map<Region, CompletableFuture<ReadAnswer>> reads = new HashMap<>();
     for (RegionCopy copy : copies) {
       var header =

@@ -43,7 +43,7 @@ public final class Traffic {
       throws RefusedException {
     HotRequest request = HotRequest.newBuilder().setTableId(tableId(table)).build();
     List<RegionEntry> regions = findRegions(region);
-    TimeLimit deadline = FailoverCall.attemptDeadline(client.newDeadline());
+    TimeLimit deadline = AnyServerCall.attemptDeadline(client.newDeadline());
     Map<NodeId, Outcome<NodeTraffic>> answers =
         IsochroneClient.askEach(
             regions.stream().flatMap(entry -> entry.nodes().values().stream()).toList(),

@@ -114,7 +114,7 @@ public final class WriteBlock {
             .thenApply(answer ->
                 Collections.nCopies(rows.size(), CompletableFuture.completedFuture(answer)))
             .exceptionallyCompose(failure ->
-                isOfRows(failure) || isDivided(failure)
+                isCausedByRows(failure) || isDivided(failure)
                     ? CompletableFuture.completedFuture(writeEach(isDivided(failure)))
                     : CompletableFuture.failedFuture(failure));
     Map<KeyForm, CompletableFuture<WriteAnswer>> answers = new LinkedHashMap<>();
@@ -150,7 +150,7 @@ public final class WriteBlock {
   private CompletableFuture<WriteAnswer> writeAfter(
       CompletableFuture<WriteAnswer> earlier, RowWrite row) {
     return earlier
-        .handle((answer, failure) -> failure == null || isOfRows(failure))
+        .handle((answer, failure) -> failure == null || isCausedByRows(failure))
         .thenCompose(goesOn -> goesOn ? table.writeAsync(List.of(row)) : earlier);
   }
 
@@ -158,7 +158,7 @@ public final class WriteBlock {
    * Whether a failure is due to the rows and not to the cluster: the write had no effect, and a
    * write of other rows may succeed at once.
    */
-  private static boolean isOfRows(Throwable failure) {
+  private static boolean isCausedByRows(Throwable failure) {
     return refusalOf(failure)
         .map(Refusal::kind)
         .filter(kind -> kind != RefusalKind.LATER && kind != RefusalKind.UNKNOWN)

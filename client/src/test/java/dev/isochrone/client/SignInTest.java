@@ -95,7 +95,7 @@ class SignInTest {
       Address running = config.endpoints().get(0);
       Outcome<PolicyChanged> outcome =
           IsochroneClient.outcome(
-              new FailoverCall<PrincipalName, PolicyChanged, PolicyChanged>(
+              new AnyServerCall<PrincipalName, PolicyChanged, PolicyChanged>(
                       channels,
                       AccessGrpc.getDropUserMethod(),
                       PrincipalName.getDefaultInstance(),

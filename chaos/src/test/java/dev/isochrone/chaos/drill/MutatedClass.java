@@ -63,7 +63,7 @@ public enum MutatedClass {
   NOTHING_RELAYED("Departures", "version.at().isAfter(sharedUpTo())", "false"),
 
   /** The heir of a departed region refuses writes to the rows that it inherits. */
-  INHERITANCE_REFUSED("RoutingRules", "|| !departures.byOrigin().isEmpty()));", "|| false));"),
+  INHERITANCE_REFUSED("ApplyContext", "|| !departures.byOrigin().isEmpty()));", "|| false));"),
   /** A new home serves rows without the last writes of the old one. */
   FREEZES_NOT_AWAITED("Ownership", "entry.origin()) >= version;", "entry.origin()) >= 0;"),
 

@@ -108,7 +108,7 @@ public final class FeedCommand extends CommandGroup {
         while (wanted() > 0) {
           // After a refusal that can pass, this prints it and goes on. The loop ends once the
           // command is stopped or has printed its limit of changes.
-          var _ = unlessPassing(() -> consume(member));
+          var _ = emptyIfTransient(() -> consume(member));
         }
       }
     }

@@ -62,7 +62,7 @@ abstract class FollowingCommand extends ClientCommand {
    * Runs a read. After a refusal that may end by itself, prints it and returns empty, so that the
    * command goes on.
    */
-  final <T> Optional<T> unlessPassing(Read<T> read)
+  final <T> Optional<T> emptyIfTransient(Read<T> read)
       throws RefusedException, InterruptedException, InputException {
     try {
       return read.run();

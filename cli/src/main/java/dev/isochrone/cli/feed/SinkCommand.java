@@ -96,8 +96,8 @@ final class SinkCommand extends FollowingCommand {
           "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
               .formatted(member.definition().table(), sink.topic()));
       while (wanted() > 0) {
-        // After a refusal that may end by itself, unlessPassing prints it and returns empty.
-        if (unlessPassing(() -> Optional.of(forward(client, member, sink))).isEmpty()) {
+        // After a refusal that may end by itself, emptyIfTransient prints it and returns empty.
+        if (emptyIfTransient(() -> Optional.of(forward(client, member, sink))).isEmpty()) {
           LockSupport.parkNanos(RETRY_PAUSE.toNanos());
         }
       }

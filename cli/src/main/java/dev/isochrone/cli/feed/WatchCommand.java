@@ -78,7 +78,7 @@ public final class WatchCommand extends FollowingCommand {
     try {
       while (wanted() > 0 && (last == null || end.isAfter(last.upTo()))) {
         // Empty after a refusal that may end by itself. The loop then tries again.
-        Optional<FeedPage> page = unlessPassing(() -> Optional.of(feed.next(wanted())));
+        Optional<FeedPage> page = emptyIfTransient(() -> Optional.of(feed.next(wanted())));
         if (page.isPresent() && isSummary) {
           count(page.get().changes().size());
           summary.add(page.get()).ifPresent(output::print);

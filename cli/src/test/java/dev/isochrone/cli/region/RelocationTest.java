@@ -144,7 +144,7 @@ class RelocationTest {
     done(run("put notes old {}"));
     done(run("put notes hot {\"n\":0}"));
 
-    assertRefused("table relocate notes --pinned EU", "--pinned EU: not a region name");
+    assertThat(run("table relocate notes --pinned EU").err()).contains("--pinned EU: not a region");
     whileCounting("notes", "hot", "table relocate notes --copies all");
     assertThat(done(Command.at(cluster.endpoint(US), "get", "notes", "old", "-c", "eventual")))
         .contains("us-east");

@@ -133,7 +133,7 @@ public final class AccessControl implements AutoCloseable {
    * Sets the source of the grants that follow from SQL's roles. The source must return the same
    * list object until these grants change.
    */
-  public void addGrants(Supplier<List<Grant>> source) {
+  public void setSqlGrants(Supplier<List<Grant>> source) {
     grantsOfSql = source;
   }
 

@@ -24,7 +24,7 @@ public final class DrillWorkloads {
           new Kind("sql-bank", 10_000, SqlBankWorkload::new),
           new Kind("sql-lists", 11_000, SqlListWorkload::new),
           new Kind("sql-items", 12_000, IndexWorkload::new),
-          new Kind("sql-orders", 13_000, LocalWorkload::new),
+          new Kind("sql-orders", 13_000, LocalityWorkload::new),
           new Kind("sql-tenants", 14_000, TenantWorkload::new),
           new Kind("sql-shop", 15_000, ShopWorkload::new),
           new Kind("backup", 16_000, BackupWorkload::new));

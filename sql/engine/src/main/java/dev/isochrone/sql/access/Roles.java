@@ -95,7 +95,7 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     return isBuiltIn(role)
         || role.equals(login)
         || callers().anyMatch(role::equals)
-        || hasLegacy(schema, role);
+        || wouldInheritRights(schema, role);
   }
 
   /**
@@ -103,7 +103,7 @@ public record Roles(Schema schema, StoreAccess access, String login) {
    * object's owner counts only with the flag {@code OWNED}. Without that flag the owner is only a
    * name, and has no rights.
    */
-  public static boolean hasLegacy(Schema schema, String role) {
+  public static boolean wouldInheritRights(Schema schema, String role) {
     return schema.role(role).isPresent()
         || schema.roles().stream()
             .anyMatch(

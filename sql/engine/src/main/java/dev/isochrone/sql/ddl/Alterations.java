@@ -195,7 +195,7 @@ final class Alterations {
             .filter(action -> newTypes.indexOf(action) <= 0)
             .sorted(Comparator.comparingInt(this::pass))
             .toList();
-    if (editor.tryAtOnce(
+    if (editor.tryAsOneChange(
         actions.stream()
             .<Consumer<Edit>>map(
                 action -> edit -> steps(edit, action).forEach(step -> step.accept(edit)))

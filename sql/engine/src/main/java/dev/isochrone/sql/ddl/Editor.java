@@ -135,7 +135,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
    * nothing and returns false. Without a transaction, it has then still tried all steps, so that an
    * impossible one fails before any takes effect.
    */
-  boolean tryAtOnce(List<Consumer<Edit>> steps) {
+  boolean tryAsOneChange(List<Consumer<Edit>> steps) {
     Edit edit =
         store(
             each ->

@@ -26,7 +26,7 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowProgress;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.StraySiblings;
+import dev.isochrone.sql.write.CrossHomeDuplicates;
 import dev.isochrone.sql.write.Violations;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -220,7 +220,7 @@ final class RowRewriter {
     ChunkWriter batcher = new ChunkWriter(transaction, after.spec());
     rows.forEach(row -> RowWriter.put(batcher, after, row));
     batcher.flush();
-    new StraySiblings(after.primary(), transaction, context).checkExisting(rows);
+    new CrossHomeDuplicates(after.primary(), transaction, context).checkExisting(rows);
     indexWriters().forEach(index -> index.fill(rows));
   }
 

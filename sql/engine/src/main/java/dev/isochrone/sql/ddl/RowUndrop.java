@@ -30,7 +30,7 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Sequences;
-import dev.isochrone.sql.write.StraySiblings;
+import dev.isochrone.sql.write.CrossHomeDuplicates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -294,7 +294,7 @@ public final class RowUndrop {
         .map(Row::key)
         .filter(EntryCodec::isUnique)
         .map(key ->
-            StraySiblings.appliesTo(index)
+            CrossHomeDuplicates.appliesTo(index)
                 ? HomeKeys.underEach(table.homes(), HomeKeys.withoutHome(key))
                 : List.of(key))
         .orElse(List.of());

@@ -135,7 +135,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     Context context = view.context();
     Table current = view.current(table);
     Part stored = get(view);
-    if (!(stored instanceof Part.ForeignKey) && holdIfUnused(editor, current)) {
+    if (!(stored instanceof Part.ForeignKey) && keepEmptyIfNeverWritten(editor, current)) {
       return;
     }
     closeIfPrivate(editor, current, current);
@@ -209,14 +209,14 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
    * cheaper than closing it. Returns whether that has worked. It is only for a statement that is
    * its own transaction, because such a hold ends after seconds.
    */
-  private static boolean holdIfUnused(Editor editor, Table table) {
+  private static boolean keepEmptyIfNeverWritten(Editor editor, Table table) {
     return editor
             .transaction()
             .filter(open ->
                 open.stored().options().isSingleStatement()
                     && !open.table(table.spec()).isDependency())
             .isPresent()
-        && editor.context().workspace().holdIfUnused(table);
+        && editor.context().workspace().keepEmptyIfNeverWritten(table);
   }
 
   /**

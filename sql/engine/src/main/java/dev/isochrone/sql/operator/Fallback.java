@@ -33,7 +33,7 @@ public record Fallback(Node search, Node loop) implements Node {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         return () -> isFirst.getAndSet(false) || rows.next();
       } catch (SqlException e) {
-        requireOfValue(e);
+        rethrowUnlessValueError(e);
         hasFailed.set(true);
       }
     }
@@ -44,7 +44,7 @@ public record Fallback(Node search, Node loop) implements Node {
    * Throws an error again, unless it depends on the values that were evaluated. Such errors are
    * those of the data, like a failed cast, and those that a user's function raises (class P0).
    */
-  static void requireOfValue(SqlException error) {
+  static void rethrowUnlessValueError(SqlException error) {
     if (!error.isOfData() && !error.state().code().startsWith("P0")) {
       throw error;
     }

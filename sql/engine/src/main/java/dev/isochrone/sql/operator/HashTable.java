@@ -88,7 +88,7 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     } catch (SqlException e) {
       // An error that the values cause, such as a failed cast, is left to the search. Any other
       // error is thrown again.
-      Fallback.requireOfValue(e); // The search may never come.
+      Fallback.rethrowUnlessValueError(e); // The search may never come.
       return OptionalInt.empty();
     }
   }

@@ -150,7 +150,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
         last = path().evaluate(run);
         last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
       } catch (SqlException e) {
-        Fallback.requireOfValue(e); // The row's own lookup fails, if the query comes to that.
+        Fallback.rethrowUnlessValueError(e); // The row's own lookup fails, if the query comes to that.
       }
     }
     Lookup all = last.with(List.copyOf(prefixes.values()));

@@ -145,7 +145,7 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
       try {
         return run.holds(guards);
       } catch (SqlException e) {
-        Fallback.requireOfValue(e);
+        Fallback.rethrowUnlessValueError(e);
         return false;
       }
     }

@@ -110,7 +110,7 @@ final class ReadBudget {
         && union.size() == 1
         && index.hasEntries()
         && !index.isInverted()) {
-      TableScan.takeEntries(
+      TableScan.offerEntries(
           rival.inHomes(union.get(0).evaluate(run), run),
           Lists.transform(first, row -> (StoreTransaction.Row) row),
           run);

@@ -185,7 +185,7 @@ final class Rescans {
     try {
       group.tables.forEach(each -> each.search().find(each.table(), found, run));
     } catch (SqlException e) {
-      Fallback.requireOfValue(e); // The conditions as written may not need the value that fails.
+      Fallback.rethrowUnlessValueError(e); // The conditions as written may not need the value that fails.
       return Optional.empty();
     }
     return Optional.of(
@@ -304,7 +304,7 @@ final class Rescans {
       }
       return true;
     } catch (SqlException e) {
-      Fallback.requireOfValue(e);
+      Fallback.rethrowUnlessValueError(e);
       hasFailed = true;
       return false;
     }

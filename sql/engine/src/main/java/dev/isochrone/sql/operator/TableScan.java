@@ -108,7 +108,7 @@ public record TableScan(
   }
 
   /**
-   * Runs a lookup in the known homes. It reuses entries that {@code takeEntries} has left. If the
+   * Runs a lookup in the known homes. It reuses entries that {@code offerEntries} has left. If the
    * homes would take a search for a tenant, a lookup of one unique value first tries the home of
    * this region, because a hit there saves that search.
    */
@@ -136,7 +136,7 @@ public record TableScan(
    * Keeps the entries that the caller has read for a lookup. If the run's next lookup is the same
    * one, it need not read them again.
    */
-  static void takeEntries(Lookup lookup, List<StoreTransaction.Row> entries, Execution run) {
+  static void offerEntries(Lookup lookup, List<StoreTransaction.Row> entries, Execution run) {
     knownEntries(run).set(new Entries(lookup, entries));
   }
 

@@ -49,7 +49,7 @@ public interface StagedCommit {
    * Keeps a table empty until the commit, if it has never had rows. That is cheaper than {@link
    * #close}, which must follow if this returns false.
    */
-  boolean holdIfUnused(TableSpec table);
+  boolean keepEmptyIfNeverWritten(TableSpec table);
 
   /**
    * Stores a transaction's row locks as rows of hidden tables, so that their number has no limit.

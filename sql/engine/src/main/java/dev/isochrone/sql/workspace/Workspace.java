@@ -444,13 +444,13 @@ public final class Workspace {
   }
 
   /** Keeps an edited table empty without closing it. Returns false unless it has never had rows. */
-  public boolean holdIfUnused(Table table) {
+  public boolean keepEmptyIfNeverWritten(Table table) {
     return store.isOn(FormatFeature.HELD_TABLES)
         && definitions().isEdited(table.spec())
         && overlayOf(table.spec()).isEmpty()
         && isLockable(table.spec())
         && !Border.divides(table.spec())
-        && staged().holdIfUnused(table.spec());
+        && staged().keepEmptyIfNeverWritten(table.spec());
   }
 
   /** The error for work that needs all rows of a multi-master table. */

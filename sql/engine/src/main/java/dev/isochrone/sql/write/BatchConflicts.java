@@ -344,7 +344,7 @@ public final class BatchConflicts {
         && takenAmong(locked).isEmpty()
         && arbiters.stream()
             .allMatch(index ->
-                new StraySiblings(index, context.transaction(), context)
+                new CrossHomeDuplicates(index, context.transaction(), context)
                     .duplicates(rows)
                     .isEmpty());
   }

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * does both. A large statement makes one pass for each, so that rows can swap unique values.
  *
  * <p>A unique index that includes the {@code home_of} column has no claims, because equal values
- * then mean the same parent, and so normally the same home. {@link StraySiblings} looks for
+ * then mean the same parent, and so normally the same home. {@link CrossHomeDuplicates} looks for
  * duplicates among the children that are not in their parent's home.
  */
 public final class IndexWriter {
@@ -77,7 +77,7 @@ public final class IndexWriter {
         row -> {
           throw Violations.existingDuplicate(index, row, context);
         });
-    new StraySiblings(index, transaction, context).checkExisting(rows);
+    new CrossHomeDuplicates(index, transaction, context).checkExisting(rows);
   }
 
   /** Removes the entries of rows that the transaction has deleted. */
@@ -141,7 +141,7 @@ public final class IndexWriter {
     }
     batcher.flush();
     apply(insertsOf(rows), RowEdit.Phase.BOTH);
-    var duplicates = new StraySiblings(index, transaction, context).duplicates(rows);
+    var duplicates = new CrossHomeDuplicates(index, transaction, context).duplicates(rows);
     if (!duplicates.isEmpty()) {
       throw Violations.duplicate(index, duplicates.get(0), context);
     }

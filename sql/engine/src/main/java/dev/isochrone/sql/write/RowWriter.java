@@ -298,7 +298,7 @@ public final class RowWriter {
       for (Index index : arbiters) {
         found =
             found.or(() ->
-                new StraySiblings(index, context.transaction(), context)
+                new CrossHomeDuplicates(index, context.transaction(), context)
                     .lockDuplicate(keyed, mode));
       }
       return found;
@@ -478,11 +478,11 @@ public final class RowWriter {
 
   /**
    * Checks unique values against the children of the same parent that are in other homes; see
-   * {@code StraySiblings}.
+   * {@code CrossHomeDuplicates}.
    */
   private void checkSiblings(Index index, List<RowEdit> changes) {
     var duplicates =
-        new StraySiblings(index, context.transaction(), context).duplicatesAfter(changes);
+        new CrossHomeDuplicates(index, context.transaction(), context).duplicatesAfter(changes);
     if (index.isDeferrable() && pending().isPresent()) {
       postpone(PendingChecks.Check.ofDuplicates(index), duplicates);
     } else if (!duplicates.isEmpty()) {

@@ -685,7 +685,7 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public boolean holdIfUnused(TableSpec table) {
+    public boolean keepEmptyIfNeverWritten(TableSpec table) {
       return false;
     }
 

@@ -96,7 +96,7 @@ record JsonPathFunctions(JsonPathSearch search, JsonPath.Node root, boolean isSi
 
   /** Throws the error again, unless the call is silent and the error is one that silence hides. */
   private void raise(SqlException e) {
-    if (!isSilent || !JsonPathSearch.isOfItems(e)) {
+    if (!isSilent || !JsonPathSearch.isSuppressible(e)) {
       throw e;
     }
   }

@@ -81,7 +81,7 @@ final class JsonPathSearch {
    * Whether the error is about the document's items, such as a missing key or a division by zero. A
    * predicate, or a call with {@code silent}, hides such errors and no others.
    */
-  static boolean isOfItems(SqlException e) {
+  static boolean isSuppressible(SqlException e) {
     return e.isOfData() && e.state() != SqlState.INVALID_REGULAR_EXPRESSION;
   }
 
@@ -352,7 +352,7 @@ final class JsonPathSearch {
     try {
       return test.get();
     } catch (SqlException e) {
-      if (!isOfItems(e)) {
+      if (!isSuppressible(e)) {
         throw e;
       }
       return Truth.UNKNOWN;

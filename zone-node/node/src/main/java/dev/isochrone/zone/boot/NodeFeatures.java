@@ -52,7 +52,7 @@ import dev.isochrone.zone.health.traffic.UsageMeter;
 import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.idle.grpc.IdleFeature;
-import dev.isochrone.zone.links.LinkPauseHandler;
+import dev.isochrone.zone.links.LinkOrders;
 import dev.isochrone.zone.links.grpc.LinksFeature;
 import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.replicas.HistoryUpkeep;
@@ -183,7 +183,7 @@ final class NodeFeatures {
 
   private AccessService accessService() {
     return new AccessService(
-        security.access(), node.directory(), node.controllers(), sql::hasLegacy);
+        security.access(), node.directory(), node.controllers(), sql::wouldInheritRights);
   }
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
@@ -249,7 +249,7 @@ final class NodeFeatures {
 
   private LinksFeature links(LocalNode local, Gateway gateway, ReplicaManager replicas) {
     var pauses =
-        new LinkPauseHandler(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
+        new LinkOrders(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
     return new LinksFeature(node, gateway, replicas, replicas::region, pauses);
   }
 

@@ -77,7 +77,7 @@ public interface SqlLayer {
    * Whether a new user or role of this name would get rights or members in SQL, because SQL's
    * objects already name it.
    */
-  boolean hasLegacy(String name);
+  boolean wouldInheritRights(String name);
 
   /** Replays the lost writes of the conflict log. */
   DefinedReplays replays();

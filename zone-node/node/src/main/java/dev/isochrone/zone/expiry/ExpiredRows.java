@@ -85,7 +85,7 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
       if (delay.isEmpty()) {
         return Slice.NONE;
       }
-      Deadlines deadlines = new Deadlines(view(table), sealer);
+      ExpiryTimes deadlines = new ExpiryTimes(view(table), sealer);
       PartitionIdentity identity = snapshot.metadata().identity().orElseThrow();
       List<Mutation> deletions = new ArrayList<>();
       BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);

@@ -6,7 +6,7 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.feed.FeedPosition;
 import dev.isochrone.zone.feed.FeedPart.Reach;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import dev.isochrone.zone.store.history.StoredChange;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ record FeedMerge(
       FeedOrder order,
       SortedMap<Origin, FeedPosition> from,
       List<FeedPart> parts,
-      ChangeRun.Limit limit) {
+      ChangePage.Limit limit) {
     return of(order, from, parts, limit, StoredChange::origin);
   }
 
@@ -54,7 +54,7 @@ record FeedMerge(
    * positions of that region, whichever region wrote them.
    */
   static FeedMerge ofCopy(
-      Origin origin, FeedPosition from, List<FeedPart> parts, ChangeRun.Limit limit) {
+      Origin origin, FeedPosition from, List<FeedPart> parts, ChangePage.Limit limit) {
     return of(
         FeedOrder.TRANSACTION, new TreeMap<>(Map.of(origin, from)), parts, limit, any -> origin);
   }
@@ -63,7 +63,7 @@ record FeedMerge(
       FeedOrder order,
       SortedMap<Origin, FeedPosition> from,
       List<FeedPart> parts,
-      ChangeRun.Limit limit,
+      ChangePage.Limit limit,
       Function<StoredChange, Origin> originOf) {
     Map<Origin, Reach> reaches = new TreeMap<>();
     parts.forEach(
@@ -86,8 +86,8 @@ record FeedMerge(
             .map(change -> change.position().time())
             .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
     // The limit may end the page before the last due change. The reaches then end there too.
-    ChangeRun run =
-        ChangeRun.take(all.stream().filter(isDue).iterator(), FeedPosition.END, limit, () -> false);
+    ChangePage run =
+        ChangePage.take(all.stream().filter(isDue).iterator(), FeedPosition.END, limit, () -> false);
     endAt(reaches, run.upTo());
 
     SortedMap<Origin, FeedPosition> next = new TreeMap<>(from);

@@ -40,7 +40,7 @@ import dev.isochrone.zone.read.LocalRowReader;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.TableLookup;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.history.StoredChange;
 import java.util.ArrayList;
@@ -288,7 +288,7 @@ public record Feeds(
   private CompletableFuture<Outcome<Round>> readReplacement(
       FeedRequest request, Replacement replacement, FeedToken token) throws RefusedException {
     Checks.require(replacement.old().checkHeld());
-    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
+    var limit = new ChangePage.Limit(request.changesMax(), PAGE_BYTES_MAX);
     return askPartition(
             replacement.successor(), replacement.partition(), token, limit, replacement.time())
         .thenCompose(part -> threads.run(() -> replacement.toPage(part.orThrow(), token, node)))
@@ -302,7 +302,7 @@ public record Feeds(
   private CompletableFuture<Outcome<Round>> readParts(
       FeedRequest request, FeedRows rows, FeedToken token, HlcTimestamp closeUpTo) {
     List<PartitionEntry> partitions = rows.partitions();
-    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX / partitions.size());
+    var limit = new ChangePage.Limit(request.changesMax(), PAGE_BYTES_MAX / partitions.size());
     List<CompletableFuture<Outcome<FeedPart>>> parts = new ArrayList<>();
     for (PartitionEntry partition : partitions) {
       parts.add(askPartition(rows, partition, token, limit, closeUpTo));
@@ -315,7 +315,7 @@ public record Feeds(
       FeedRows rows,
       PartitionEntry partition,
       FeedToken token,
-      ChangeRun.Limit limit,
+      ChangePage.Limit limit,
       HlcTimestamp closeUpTo) {
     var query =
         new PartQuery(
@@ -414,7 +414,7 @@ public record Feeds(
     }
     FeedOrder order = request.scope().order();
     FeedPatches patches = rows.patches();
-    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
+    var limit = new ChangePage.Limit(request.changesMax(), PAGE_BYTES_MAX);
     FeedMerge merged =
         rows.isMultiMaster()
             ? FeedMerge.ofCopy(

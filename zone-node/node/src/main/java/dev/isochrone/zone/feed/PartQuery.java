@@ -11,7 +11,7 @@ import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,7 +35,7 @@ public record PartQuery(
     int homeVersion,
     FeedScope scope,
     FeedToken token,
-    ChangeRun.Limit limit,
+    ChangePage.Limit limit,
     HlcTimestamp closeUpTo) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("query of a feed", 1);
 
@@ -67,7 +67,7 @@ public record PartQuery(
     int homeVersion = in.nonNegativeInt("home version");
     FeedScope scope = decodeScope(in);
     FeedToken token = FeedToken.decode(in.bytes());
-    var limit = new ChangeRun.Limit(in.nonNegativeInt("changes"), in.nonNegativeInt("bytes"));
+    var limit = new ChangePage.Limit(in.nonNegativeInt("changes"), in.nonNegativeInt("bytes"));
     HlcTimestamp closeUpTo = in.hlc();
     Set<Region> withoutHomes = new TreeSet<>();
     while (in.remaining() > 0) { // A node of 0.4.0 refuses a query that has any.

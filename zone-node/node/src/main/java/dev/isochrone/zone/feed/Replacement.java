@@ -27,7 +27,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.scan.RowCursor;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.history.StoredChange;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -84,7 +84,7 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
    * table's row first. Each row is packed into a {@link StoredChange} as its new version, without a
    * real position. Blocks on the disk.
    */
-  FeedPart read(StoreSnapshot snapshot, RowHistory history, ChangeRun.Limit limit)
+  FeedPart read(StoreSnapshot snapshot, RowHistory history, ChangePage.Limit limit)
       throws RefusedException {
     Slot last = lastSlot();
     RowCursor before = cursor(old, new RowCursor.Source(snapshot, history, HlcTimestamp.MAX), last);

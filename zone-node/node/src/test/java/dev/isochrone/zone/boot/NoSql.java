@@ -41,7 +41,7 @@ final class NoSql implements SqlLayer, NodeFeature {
   }
 
   @Override
-  public boolean hasLegacy(String name) {
+  public boolean wouldInheritRights(String name) {
     return false;
   }
 

@@ -19,7 +19,7 @@ import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.zone.feed.FeedPart.Reach;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import dev.isochrone.zone.store.history.StoredChange;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
@@ -85,7 +85,7 @@ class FeedMergeTest {
         Stream.of(parts)
             .map(part -> assertDoesNotThrow(() -> FeedPart.decode(part.encode())))
             .toList();
-    return FeedMerge.of(order, START, sent, new ChangeRun.Limit(changesMax, 1 << 20));
+    return FeedMerge.of(order, START, sent, new ChangePage.Limit(changesMax, 1 << 20));
   }
 
   private static FeedPart part(long ofOld, long ofNew, StoredChange... changes) {

@@ -13,7 +13,7 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.wire.cluster.LossAcceptance;
-import dev.isochrone.zone.links.LinkPauseHandler;
+import dev.isochrone.zone.links.LinkOrders;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.LossCommand;
 import dev.isochrone.zone.store.record.Lineage;
@@ -80,7 +80,7 @@ class AcceptLossTest {
   }
 
   private CompletableFuture<Outcome<NavigableSet<Integer>>> accept(int formatLevel) {
-    return new LinkPauseHandler(
+    return new LinkOrders(
             node.localNode(),
             node.gateway,
             partition -> Optional.of(node.replica),

@@ -37,7 +37,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
-import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangePage;
 import dev.isochrone.zone.store.history.ChangeSearch;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryCopy;
@@ -289,7 +289,7 @@ class HistoryModelTest {
     List<StoredChange> found = new ArrayList<>();
     FeedPosition position = FeedPosition.endOf(HlcTimestamp.MIN);
     while (!position.equals(FeedPosition.END)) {
-      var limit = new ChangeRun.Limit(1 + random.nextInt(40), 1 + random.nextInt(500_000));
+      var limit = new ChangePage.Limit(1 + random.nextInt(40), 1 + random.nextInt(500_000));
       var query =
           new ChangeSearch.Query(
               TABLE,
@@ -301,7 +301,7 @@ class HistoryModelTest {
               HlcTimestamp.MAX,
               key -> true,
               limit);
-      ChangeRun run = faulty.store.history().findChanges(query).orThrow().run();
+      ChangePage run = faulty.store.history().findChanges(query).orThrow().run();
       assertThat(run.upTo()).isGreaterThan(position);
       found.addAll(run.changes());
       position = run.upTo();

@@ -219,7 +219,7 @@ final class NodeCommit implements StagedCommit {
   }
 
   @Override
-  public boolean holdIfUnused(TableSpec table) {
+  public boolean keepEmptyIfNeverWritten(TableSpec table) {
     if (Iterables.any(held, each -> each.id() == table.id())) {
       return true;
     }

@@ -23,7 +23,7 @@ import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
-import dev.isochrone.zone.links.LinkPauseHandler;
+import dev.isochrone.zone.links.LinkOrders;
 import dev.isochrone.zone.links.LinkThreads;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
@@ -41,7 +41,7 @@ public final class LinksFeature implements NodeFeature {
   private final Gateway gateway;
   private final LocalReplicas replicas;
   private final Supplier<RegionEntry> region;
-  private final LinkPauseHandler pauses;
+  private final LinkOrders pauses;
   private final LongAdder clockRejections = new LongAdder();
   private final ReplicationService replication;
   private final LinkThreads threads;
@@ -60,7 +60,7 @@ public final class LinksFeature implements NodeFeature {
       Gateway gateway,
       LocalReplicas replicas,
       Supplier<RegionEntry> region,
-      LinkPauseHandler pauses) {
+      LinkOrders pauses) {
     this.node = node;
     this.gateway = gateway;
     this.replicas = replicas;

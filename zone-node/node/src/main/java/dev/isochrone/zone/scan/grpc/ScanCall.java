@@ -99,7 +99,7 @@ public final class ScanCall {
               scans,
               parts.get(),
               pages,
-              part -> ScanChunk.readPart(scans, forwarder, stats, part, pages),
+              part -> CollectedScan.readPart(scans, forwarder, stats, part, pages),
               call::forwardOrRefuse);
       observer.setOnCancelHandler(merge::cancel);
       merge.start();

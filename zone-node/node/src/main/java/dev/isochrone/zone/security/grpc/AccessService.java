@@ -45,14 +45,14 @@ import java.util.function.Supplier;
  * controllers and their logs never see them. Changes go to the leading controller, and are answered
  * with the new version of the access policy.
  *
- * @param hasLegacy whether SQL has a role or privileges under a name, which a new user or role of
+ * @param wouldInheritRights whether SQL has a role or privileges under a name, which a new user or role of
  * that name would inherit
  */
 public record AccessService(
     AccessControl control,
     Supplier<Directory> directory,
     ControllerLink controllers,
-    Predicate<String> hasLegacy)
+    Predicate<String> wouldInheritRights)
     implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
@@ -113,7 +113,7 @@ public record AccessService(
     Preconditions.checkArgument(
         control.policy().users().containsKey(name)
             || control.policy().roles().contains(name)
-            || !hasLegacy.test(name),
+            || !wouldInheritRights.test(name),
         "SQL has a role or privileges for %s; keep them with ALTER ROLE ... PASSWORD, or first run REASSIGN OWNED, DROP OWNED and DROP ROLE",
         name);
     return name;

@@ -618,7 +618,7 @@ final class Reads {
   }
 
   /** Whether a split has spread a scanned range over several partitions. */
-  boolean hasCutRanges() {
+  boolean hasSplitRanges() {
     return ranges.stream().anyMatch(range -> range.isCut(calls.routes()));
   }
 

@@ -711,7 +711,7 @@ public final class Transaction {
     if (Refusals.is(Refusals.CHANGED, refusal)) {
       return !reads.needed().isEmpty() && !reads.isFixed();
     } else if (Refusals.is(Refusals.RANGE_MOVED, refusal)) {
-      return reads.hasCutRanges();
+      return reads.hasSplitRanges();
     }
     return refusal.code() == RefusalCode.TRANSACTION_CONFLICT
         && Stream.of(

@@ -8,7 +8,7 @@ import dev.isochrone.zone.partition.dedup.SessionTable;
 import dev.isochrone.zone.partition.loss.StartCheck;
 import dev.isochrone.zone.partition.outbox.OutboxHandler;
 import dev.isochrone.zone.partition.outbox.RowStep;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class OwnershipHandler {
     if (command.departure().isSealed()) {
       outbox.removePeer(command.departure().origin());
     }
-    boolean needsRelay = RoutingRules.of(state).hasPeers() || departures.keepsUndecided();
+    boolean needsRelay = ApplyContext.of(state).hasPeers() || departures.keepsUndecided();
     if (!needsRelay || departures.isSealed(state.identity().get().self().origin())) {
       departures = departures.relayedUpTo(Optional.empty()); // No region would take it.
     }

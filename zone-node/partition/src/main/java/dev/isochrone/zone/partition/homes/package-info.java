@@ -32,7 +32,7 @@
  *   <li>A partition's frozen version never falls, and a freeze also stands for all lower versions.
  *       So rows may move again while a move is under way.
  *   <li>After a freeze, apply refuses each new write to a row with a home if a lower version routed
- *       it ({@code RoutingRules}). A leader whose directory is older than its freeze serves no
+ *       it ({@code ApplyContext}). A leader whose directory is older than its freeze serves no
  *       strong reads of such rows.
  *   <li>Versions of a row are ordered by home epoch first. So the first write at the new home wins
  *       over all writes at the old one, whatever their clocks say.

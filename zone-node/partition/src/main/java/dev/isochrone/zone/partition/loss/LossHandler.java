@@ -4,7 +4,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.outbox.OutboxHandler;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.store.record.Lineage;
 
@@ -94,7 +94,7 @@ public final class LossHandler {
         ? rows.restore(
             command.changes(),
             lineage.loss().orElseThrow().skipped(),
-            RoutingRules.of(state),
+            ApplyContext.of(state),
             state.commandAt())
         : ApplyResult.refused(RefusalCode.NOT_READY, "the loss has ended");
   }

@@ -6,7 +6,7 @@ import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.rows.OutboxAppender;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.SortedMap;
@@ -61,7 +61,7 @@ public final class OutboxHandler {
 
   /** Appends stored rows to the outbox. */
   public RowCopier copier() {
-    return new RowCopier(rows, appender, RoutingRules.of(state));
+    return new RowCopier(rows, appender, ApplyContext.of(state));
   }
 
   /** Begins an entry. Without an active peer, the changes of earlier entries are dropped. */

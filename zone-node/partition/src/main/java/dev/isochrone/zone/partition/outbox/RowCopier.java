@@ -10,7 +10,7 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.partition.rows.MultiMasterRows;
 import dev.isochrone.zone.partition.rows.OutboxAppender;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import java.util.Set;
  * <p>Changes are built with the placeholder sequence 1, and get their number when they are
  * appended.
  */
-public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) {
+public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext rules) {
 
   /**
    * Appends a row for peers that get a copy of all rows. A row with a home is left to the region

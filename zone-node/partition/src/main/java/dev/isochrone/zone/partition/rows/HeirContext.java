@@ -33,7 +33,7 @@ final class HeirContext {
    * failover is open.
    */
   static CausalContext of(
-      StoredKey key, Version next, Optional<StoredRow> replaced, RoutingRules rules) {
+      StoredKey key, Version next, Optional<StoredRow> replaced, ApplyContext rules) {
     // Only a row that has moved has a home epoch of FIRST or more.
     if (next.homeEpoch() < HomeVersions.FIRST || rules.freeze().failed().isEmpty()) {
       return CausalContext.EMPTY;
@@ -58,7 +58,7 @@ final class HeirContext {
    * Raises the times of a context to those of a version that the writer has seen, which can be
    * ahead of its region's frontier. It adds no region to the context.
    */
-  static CausalContext with(CausalContext context, RowVersion seen, RoutingRules rules) {
+  static CausalContext with(CausalContext context, RowVersion seen, ApplyContext rules) {
     SortedMap<Origin, HlcTimestamp> upTo =
         new TreeMap<>(context.join(seen.context().with(seen.version().stamp())).upTo());
     upTo.keySet().retainAll(context.upTo().keySet());
@@ -70,7 +70,7 @@ final class HeirContext {
    * older disks has skipped its lost versions, so a later time would not prove that the writer has
    * them.
    */
-  private static CausalContext verified(CausalContext context, RoutingRules rules) {
+  private static CausalContext verified(CausalContext context, ApplyContext rules) {
     SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>(context.upTo());
     upTo.replaceAll(
         (origin, at) -> at.min(OriginFrontier.unverifiedAfter(rules.received().cursors(), origin)));

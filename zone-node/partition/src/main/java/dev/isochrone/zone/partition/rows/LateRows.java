@@ -48,7 +48,7 @@ final class LateRows {
   private static final long REWRITTEN_BYTES_MAX = 4L << 20;
 
   private final RowChangeSet changes;
-  private final RoutingRules rules;
+  private final ApplyContext rules;
   private final PartitionMetadata before;
   private final Stamp now;
   private long rewrittenBytes;
@@ -59,7 +59,7 @@ final class LateRows {
    * @param before the state before the entry, which is the last one that requests were served by
    * @param at the timestamp of the command
    */
-  LateRows(RowChangeSet changes, RoutingRules rules, PartitionMetadata before, HlcTimestamp at) {
+  LateRows(RowChangeSet changes, ApplyContext rules, PartitionMetadata before, HlcTimestamp at) {
     this.changes = changes;
     this.rules = rules;
     this.before = before;

@@ -40,7 +40,7 @@ final class LostMoves {
       StoredRow arrived,
       StoredRow stored,
       Freeze named,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp now) {
     // A restore of the directory raises the home version by SKIPPED_BY_RESTORE, so a version that
     // high shows that there was a restore. Without a restore nothing is recorded. That matches

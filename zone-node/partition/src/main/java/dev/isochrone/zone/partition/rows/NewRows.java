@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  *
  * @param areNew whether some ascending keys have no versions
  */
-record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
+record NewRows(Predicate<List<StoredKey>> areNew, ApplyContext rules) {
   /** From so many rows, one seek in their range is cheaper than a get of each. */
   private static final int ROWS_MIN = 64;
 

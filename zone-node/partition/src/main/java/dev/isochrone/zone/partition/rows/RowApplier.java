@@ -59,7 +59,7 @@ public record RowApplier(
           Duration.ZERO);
 
   /** Applies the whole write under one stamp, or none of it. */
-  ApplyResult write(RowCommand.Write write, RoutingRules rules, HlcTimestamp at) {
+  ApplyResult write(RowCommand.Write write, ApplyContext rules, HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     List<Mutation> mutations = write.mutations();
     NewRows newRows = new NewRows(changes::areNew, rules);
@@ -90,7 +90,7 @@ public record RowApplier(
    * earlier rows stay written, and the sender repeats the whole command. A table is hidden while no
    * reader can see it yet.
    */
-  ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
+  ApplyResult bulk(RowCommand.Bulk bulk, ApplyContext rules, HlcTimestamp at) {
     if (rules.forRow(bulk.block().firstKey()).flatMap(ActiveRule::policy).isPresent()) {
       return fillMultiMaster(bulk.block(), rules, at);
     }
@@ -142,7 +142,7 @@ public record RowApplier(
    * Writes a block into a multi-master table. It skips the rows that exist, so that a repeated
    * block adds nothing to their counters.
    */
-  private ApplyResult fillMultiMaster(RowBlock block, RoutingRules rules, HlcTimestamp at) {
+  private ApplyResult fillMultiMaster(RowBlock block, ApplyContext rules, HlcTimestamp at) {
     for (Mutation row : block) {
       if (rows.newest(row.key()).isEmpty()
           && write(new RowCommand.Write(Optional.empty(), List.of(row)), rules, at)
@@ -158,7 +158,7 @@ public record RowApplier(
    * version again (a replay) or drops it, and notes that in the record. Has no effect if that was
    * done, or the record is unknown.
    */
-  ApplyResult settle(RowCommand.Settle settle, RoutingRules rules, HlcTimestamp at) {
+  ApplyResult settle(RowCommand.Settle settle, ApplyContext rules, HlcTimestamp at) {
     Settlement settlement = settle.settlement();
     Optional<ConflictRecord> found =
         rows.conflict(settle.id())
@@ -203,7 +203,7 @@ public record RowApplier(
       RowChangeSet changes,
       RowCommand.Write write,
       int mutationIndex,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at,
       RowVersion.CauseOf cause) {
     Mutation mutation = write.mutations().get(mutationIndex);
@@ -242,7 +242,7 @@ public record RowApplier(
       Mutation mutation,
       Version version,
       Optional<StoredRow> newest,
-      RoutingRules rules,
+      ApplyContext rules,
       RowLocks locks) {
     Optional<Refusal> misrouted = rules.checkRouting(mutation);
     if (misrouted.isPresent()) {
@@ -262,7 +262,7 @@ public record RowApplier(
   public Optional<Refusal> validate(
       List<Mutation> mutations,
       PartitionRows.Lookup stored,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at,
       RowLocks others) {
     for (int i = 0; i < mutations.size(); i++) {
@@ -293,7 +293,7 @@ public record RowApplier(
       PartitionRows.Lookup stored,
       HlcTimestamp validatedAt,
       RowVersion.CauseOf cause,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     NewRows newRows = new NewRows(changes::areNew, rules);
@@ -344,7 +344,7 @@ public record RowApplier(
       List<Rewrite> rewrites,
       List<KeyedRow> lost,
       List<KeyedRow> receipts,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Rewrite rewrite : rewrites) {
@@ -371,7 +371,7 @@ public record RowApplier(
       RowChangeSet changes,
       List<KeyedRow> versions,
       ConflictRecord.State state,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at) {
     for (KeyedRow each : versions) {
       RowVersion loser = RepeatedVersions.decode(each.key(), each.row());
@@ -427,7 +427,7 @@ public record RowApplier(
   Optional<Refusal> applyRemote(
       RowCommand.Remote remote,
       long after,
-      RoutingRules rules,
+      ApplyContext rules,
       PartitionMetadata before,
       HlcTimestamp at)
       throws FormatException {
@@ -450,7 +450,7 @@ public record RowApplier(
   private Optional<Refusal> applyChanges(
       ChangeBatch batch,
       List<Change> arrived,
-      RoutingRules rules,
+      ApplyContext rules,
       PartitionMetadata before,
       HlcTimestamp at)
       throws FormatException {
@@ -500,7 +500,7 @@ public record RowApplier(
    */
   private static void noteSkippedVersions(
       RowChangeSet changes,
-      RoutingRules rules,
+      ApplyContext rules,
       Change change,
       boolean isNewRow,
       boolean isPartOfCopy,
@@ -526,7 +526,7 @@ public record RowApplier(
     }
   }
 
-  private static boolean isMultiMaster(Change change, RoutingRules rules) {
+  private static boolean isMultiMaster(Change change, ApplyContext rules) {
     return rules.forRow(change.key()).flatMap(ActiveRule::policy).isPresent();
   }
 
@@ -537,7 +537,7 @@ public record RowApplier(
    * @param lost the span of time whose log entries the disks lack
    */
   public ApplyResult restore(
-      List<Change> copies, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at) {
+      List<Change> copies, Lineage.Skipped lost, ApplyContext rules, HlcTimestamp at) {
     Origin self = rules.identity().self().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     try {
@@ -568,7 +568,7 @@ public record RowApplier(
    * other, so one of the two has lost.
    */
   private List<ConflictRecord> findLosers(
-      RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
+      RowChangeSet changes, Change copy, Lineage.Skipped lost, ApplyContext rules, HlcTimestamp at)
       throws FormatException {
     Optional<ActiveRule> rule = rules.forRow(copy.key());
     if (rule.isEmpty() || copy.kind() != Change.Kind.COPY) {
@@ -585,7 +585,7 @@ public record RowApplier(
    * returned version; a lesser returned version loses if it is from the lost span.
    */
   private static Optional<ConflictRecord> findRival(
-      RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
+      RowChangeSet changes, Change copy, Lineage.Skipped lost, ApplyContext rules, HlcTimestamp at)
       throws FormatException {
     StoredKey key = copy.key();
     Origin self = rules.identity().self().origin();
@@ -618,7 +618,7 @@ public record RowApplier(
       Origin sender,
       Freeze named,
       Change change,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at)
       throws FormatException {
     Optional<ActiveRule> rule = rules.forRow(change.key());
@@ -649,7 +649,7 @@ public record RowApplier(
       Origin sender,
       Freeze named,
       Change change,
-      RoutingRules rules,
+      ApplyContext rules,
       HlcTimestamp at)
       throws FormatException {
     if (change.kind() == Change.Kind.CONFLICT_COPY) {
@@ -696,7 +696,7 @@ public record RowApplier(
    * applied the late version, which never was the row at the heir.
    */
   private static void noteLateVersion(
-      RowChangeSet changes, ConflictRecord late, RoutingRules rules, HlcTimestamp at) {
+      RowChangeSet changes, ConflictRecord late, ApplyContext rules, HlcTimestamp at) {
     if (!late.isWithdrawnLate()
         && !late.winner().stamp().origin().equals(rules.identity().self().origin())) {
       changes.noteLateVersion(late, at);
@@ -741,7 +741,7 @@ public record RowApplier(
       Version version,
       RowVersion.CauseOf cause,
       Optional<StoredRow> newest,
-      RoutingRules rules) {
+      ApplyContext rules) {
     RowVersion row = newVersion(mutation, version, cause, newest, rules);
     return new StoredRow(version, RecordCodec.encode(mutation.key(), row));
   }
@@ -751,7 +751,7 @@ public record RowApplier(
       Version version,
       RowVersion.CauseOf cause,
       Optional<StoredRow> newest,
-      RoutingRules rules) {
+      ApplyContext rules) {
     StoredKey key = mutation.key();
     CausalContext context =
         HeirContext.of(key, version, newest, rules)

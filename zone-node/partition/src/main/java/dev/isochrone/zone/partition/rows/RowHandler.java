@@ -78,7 +78,7 @@ public final class RowHandler {
     if (!sessions.isFresh(session, next)) {
       return Optional.of(SEQUENCE_USED);
     }
-    RoutingRules rules = RoutingRules.of(state);
+    ApplyContext rules = ApplyContext.of(state);
     return rows.validate(share, rows.rows().lookup(), rules, next, rows.locks());
   }
 
@@ -91,7 +91,7 @@ public final class RowHandler {
     int partition = state.identity().orElseThrow().self().partition();
     List<Mutation> share = write.mutations(partition);
     if (!share.isEmpty()) {
-      RoutingRules rules = RoutingRules.of(state);
+      ApplyContext rules = ApplyContext.of(state);
       rows.writeValidated(share, rows.rows().lookup(), at, write.id().committedAt(at), rules, at);
       if (partition == write.shares().firstKey()) {
         Version version = rules.versionAt(share.get(0), at);
@@ -105,13 +105,13 @@ public final class RowHandler {
   /** Writes a block of rows under one stamp. */
   ApplyResult bulk(RowCommand.Bulk bulk) {
     return checkWritable(bulk.block().firstKey())
-        .orElseGet(() -> rows.bulk(bulk, RoutingRules.of(state), state.commandAt()));
+        .orElseGet(() -> rows.bulk(bulk, ApplyContext.of(state), state.commandAt()));
   }
 
   /** Settles a conflict record: replays or drops its lost version. */
   ApplyResult settle(RowCommand.Settle settle) {
     return checkWritable(settle.id().key())
-        .orElseGet(() -> rows.settle(settle, RoutingRules.of(state), state.commandAt()));
+        .orElseGet(() -> rows.settle(settle, ApplyContext.of(state), state.commandAt()));
   }
 
   ApplyResult remote(RowCommand.Remote remote) {
@@ -133,7 +133,7 @@ public final class RowHandler {
     try {
       Optional<Refusal> refusal =
           rows.applyRemote(
-              remote, cursor.sequence(), RoutingRules.of(state), state.before(), state.commandAt());
+              remote, cursor.sequence(), ApplyContext.of(state), state.before(), state.commandAt());
       if (refusal.isPresent()) {
         return new ApplyResult.Refused(refusal.get());
       }
@@ -189,7 +189,7 @@ public final class RowHandler {
   }
 
   private ApplyResult execute(RowCommand.Write write, HlcTimestamp at) {
-    return rows.write(write, RoutingRules.of(state), at);
+    return rows.write(write, ApplyContext.of(state), at);
   }
 
   private ApplyResult writeInSession(

@@ -10,7 +10,7 @@ import dev.isochrone.zone.partition.dedup.SessionTable;
 import dev.isochrone.zone.partition.outbox.RowCopier;
 import dev.isochrone.zone.partition.rows.OutboxAppender;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -58,7 +58,7 @@ record MergeApplier(
     if (!isAt(absorb.child(), absorb.part().after())) {
       return Optional.empty();
     }
-    RowCopier copier = new RowCopier(rows, outbox, RoutingRules.of(before));
+    RowCopier copier = new RowCopier(rows, outbox, ApplyContext.of(before));
     try {
       for (KvChange.Put put : absorb.part().entries()) {
         absorb(put.family(), new KvEntry(put.key(), put.value()), copier);

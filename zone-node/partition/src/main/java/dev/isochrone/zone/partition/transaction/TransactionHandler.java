@@ -22,7 +22,7 @@ import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.partition.rows.RowLocks;
 import dev.isochrone.zone.store.PartitionStore;
@@ -139,7 +139,7 @@ public final class TransactionHandler {
         || open.prepares(id).stream().anyMatch(each -> each.command().part() == prepare.part())) {
       return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, "the part is prepared already"));
     }
-    RoutingRules rules = RoutingRules.of(state);
+    ApplyContext rules = ApplyContext.of(state);
     RowLocks others = mutation -> isAnyOther(id, open.blocking(mutation));
     return rows.validate(prepare.mutations(), kept, rules, state.commandAt(), others)
         .or(() ->
@@ -291,7 +291,7 @@ public final class TransactionHandler {
             revert.rewrites(),
             revert.lost(),
             revert.receipts(),
-            RoutingRules.of(state),
+            ApplyContext.of(state),
             state.commandAt());
   }
 
@@ -308,7 +308,7 @@ public final class TransactionHandler {
               kept,
               prepared.at(),
               id.committedAt(time),
-              RoutingRules.of(state),
+              ApplyContext.of(state),
               state.commandAt()));
       remove(id, prepared.command().part());
     }

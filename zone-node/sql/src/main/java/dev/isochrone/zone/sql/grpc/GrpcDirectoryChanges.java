@@ -45,7 +45,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
    * gives its OID, and stays when a load or rewrite replaces the table.
    */
   private final Queue<Integer> reservedIds = new ConcurrentLinkedQueue<>();
-  /** The staged commits that are under way on this node, which {@code renewLoads} keeps alive. */
+  /** The staged commits that are under way on this node, which {@code renewCommitsAndLoads} keeps alive. */
   private final Set<GrpcCommit> commits = ConcurrentHashMap.newKeySet();
   /** The same for the loads that stand in for staged commits at older format levels. */
   private final Set<LoadCommit> loads = ConcurrentHashMap.newKeySet();
@@ -130,7 +130,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   }
 
   /** Keeps loads and commits alive, and rolls back those of idle connections. Never blocks. */
-  void renewLoads() {
+  void renewCommitsAndLoads() {
     commits.forEach(GrpcCommit::renewOrExpire);
     loads.forEach(LoadCommit::renewOrExpire);
   }

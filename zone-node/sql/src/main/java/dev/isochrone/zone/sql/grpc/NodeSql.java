@@ -76,8 +76,8 @@ public final class NodeSql implements SqlLayer {
   }
 
   @Override
-  public boolean hasLegacy(String name) {
-    return Roles.hasLegacy(stores.engine().schemaOf(stores.nodeStores().tables()), name);
+  public boolean wouldInheritRights(String name) {
+    return Roles.wouldInheritRights(stores.engine().schemaOf(stores.nodeStores().tables()), name);
   }
 
   @Override

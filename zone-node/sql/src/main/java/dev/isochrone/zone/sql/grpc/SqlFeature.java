@@ -65,7 +65,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
     this.node = node;
     this.engine = stores.engine();
     LastResult<Schema, List<Grant>> grants = new LastResult<>(ClusterRoles::grantsIn);
-    access.addGrants(() -> grants.apply(engine.schemaOf(stores.nodeStores().tables())));
+    access.setSqlGrants(() -> grants.apply(engine.schemaOf(stores.nodeStores().tables())));
     this.logins = new SqlLogins(access, stores::storeOf, node.config().usesScram());
     this.pids = CancelKey.pidsOf(node.self().id().name(), node.random().getAsLong());
     this.moves = new TenantMoves(stores.nodeStores(), engine, access, this::nextPid);

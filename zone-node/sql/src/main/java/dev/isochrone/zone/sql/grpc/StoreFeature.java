@@ -15,7 +15,7 @@ import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.scan.ScanManager;
-import dev.isochrone.zone.scan.grpc.ScanChunk;
+import dev.isochrone.zone.scan.grpc.CollectedScan;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
@@ -109,7 +109,7 @@ final class StoreFeature implements NodeFeature {
             statements,
             locks,
             (caller, waiter) -> new GrpcConflictLog(node, caller, waiter),
-            request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
+            request -> CollectedScan.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::readHereOrAtHeir,
             () -> "sql-" + requests.incrementAndGet(),
             new LastResult<>(StoreContext::findTransactionalHomes));
@@ -179,7 +179,7 @@ final class StoreFeature implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    tasks.every(LOAD_RENEWAL, changes::renewLoads);
+    tasks.every(LOAD_RENEWAL, changes::renewCommitsAndLoads);
     tasks.every(ENGINE_TICK, engine::tick);
     tasks.every(NodeTasks.TICK, notifications::tick);
     tasks.every(NodeTasks.TICK, views::tick, fragments::tick, indexes::tick, locks.keeper()::tick);

@@ -107,14 +107,14 @@ public final class LockKeeper implements LockPeer {
     this.cluster = cluster;
     this.homes = cluster.advisoryHomes();
     this.formerHomeExpiry = TimeLimit.in(Duration.ZERO, cluster.ticker());
-    forgetClaims();
+    beginCollecting();
   }
 
   /**
    * Assumes that this keeper lacks claims, without removing any. Its votes are not valid until all
    * nodes have named their claims, or these have expired.
    */
-  private void forgetClaims() {
+  private void beginCollecting() {
     forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     uncollected.addAll(Sets.difference(cluster.nodes(), Set.of(cluster.self())));
   }
@@ -379,7 +379,7 @@ public final class LockKeeper implements LockPeer {
     if (!present.meets(homes)) {
       formerHomeExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     } else if (present.required().isEmpty() && homes.required().isPresent()) {
-      forgetClaims(); // Locks from before the joint quorum may be in its required region alone.
+      beginCollecting(); // Locks from before the joint quorum may be in its required region alone.
     }
     homes = present;
   }

@@ -64,14 +64,14 @@ public final class ChangeSearch {
       HlcTimestamp since,
       HlcTimestamp skipsUpTo,
       Predicate<StoredKey> isWanted,
-      ChangeRun.Limit limit) {}
+      ChangePage.Limit limit) {}
 
   /**
    * What a search has found.
    *
    * @param seen the last change that it has passed, wanted or not
    */
-  public record Found(ChangeRun run, FeedPosition seen) {}
+  public record Found(ChangePage run, FeedPosition seen) {}
 
   /**
    * One change, before its new row is known. The entries of a multi-master row with one time are
@@ -158,8 +158,8 @@ public final class ChangeSearch {
             .filter(arrival -> !erasures.hides(arrival.entry.key(), arrival.entry.arrived()))
             .transform(this::complete)
             .iterator();
-    ChangeRun run =
-        ChangeRun.take(
+    ChangePage run =
+        ChangePage.take(
             changes, FeedPosition.endOf(upTo), query.limit, () -> readBytes > readBytesMax);
     return new Found(run, seen.min(run.upTo()));
   }

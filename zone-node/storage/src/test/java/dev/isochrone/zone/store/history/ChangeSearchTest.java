@@ -45,7 +45,7 @@ class ChangeSearchTest {
       put(log, write % ROWS, write + 1);
     }
 
-    assertThat(find(log, 0, new ChangeRun.Limit(ROWS, 1 << 20))).hasSize(ROWS);
+    assertThat(find(log, 0, new ChangePage.Limit(ROWS, 1 << 20))).hasSize(ROWS);
 
     assertThat(reads).isBetween(1, (int) (log.bytes() / HistoryConfig.BLOCK_BYTES) + 2);
   }
@@ -58,7 +58,7 @@ class ChangeSearchTest {
       put(log, id, 2);
     }
 
-    assertThat(find(log, 1, new ChangeRun.Limit(50, 1 << 15))).hasSize(50);
+    assertThat(find(log, 1, new ChangePage.Limit(50, 1 << 15))).hasSize(50);
   }
 
   @Test
@@ -88,7 +88,7 @@ class ChangeSearchTest {
     assertThat(history.versions(key(1), Optional.empty(), 9).orThrow())
         .map(row -> row.time().millis())
         .containsExactly(4L, 3L);
-    assertThat(find(log, 0, new ChangeRun.Limit(9, 1 << 20)))
+    assertThat(find(log, 0, new ChangePage.Limit(9, 1 << 20)))
         .map(change ->
             change.before().map(row -> row.time().millis()).orElse(0L)
                 + "->"
@@ -123,7 +123,7 @@ class ChangeSearchTest {
     log.append(OldVersion.replaced(key, Optional.ofNullable(newest.put(key, row)), row));
   }
 
-  private List<StoredChange> find(HistoryLog log, long afterMillis, ChangeRun.Limit limit)
+  private List<StoredChange> find(HistoryLog log, long afterMillis, ChangePage.Limit limit)
       throws RefusedException {
     var query =
         new ChangeSearch.Query(

@@ -174,7 +174,7 @@ class LateVersionsTest {
             HlcTimestamp.MIN,
             HlcTimestamp.MAX,
             key -> true,
-            new ChangeRun.Limit(9, 1 << 20));
+            new ChangePage.Limit(9, 1 << 20));
     return history.findChanges(query).orThrow().run().changes();
   }
 

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
  *
  * @param applyPauses applies the pauses that the partition logs contain to the running links
  */
-public record LinkPauseHandler(
+public record LinkOrders(
     LocalNode localNode,
     Gateway gateway,
     LocalReplicas replicas,

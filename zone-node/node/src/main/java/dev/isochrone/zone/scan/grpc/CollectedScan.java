@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * gRPC call, so that {@link ScanCall} serves it like any client, and joins the pages that it gets
  * into one. Nothing stays open afterwards. Thread-safe; never blocks.
  */
-public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.v1.ScanPage> {
+public final class CollectedScan extends ServerCallStreamObserver<dev.isochrone.api.v1.ScanPage> {
   /** The chunk ends after the page that exceeds this size. */
   private static final int BYTES_MAX = 2 << 20;
 
@@ -34,7 +34,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
 
   private volatile Runnable onCancel = () -> {};
 
-  private ScanChunk() {}
+  private CollectedScan() {}
 
   /**
    * Returns one page with at most the request's limit of rows. A refusal after the first page is
@@ -70,7 +70,7 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
       dev.isochrone.api.v1.ScanRequest message,
       ScanRequest request,
       Context parent) {
-    ScanChunk chunk = new ScanChunk();
+    CollectedScan chunk = new CollectedScan();
     Context.CancellableContext context = parent.withCancellation();
     context.run(() ->
         ScanCall.serve(

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * looks for duplicates in the other homes. Otherwise it reads nothing. Here a <b>sibling</b> is a
  * child of the same parent.
  */
-public record StraySiblings(Index index, SqlTransaction transaction, Context context) {
+public record CrossHomeDuplicates(Index index, SqlTransaction transaction, Context context) {
   /** Whether only the common home of siblings keeps the values of an index unique. */
   public static boolean appliesTo(Index index) {
     Locality locality = index.table().locality().orElse(null);

@@ -25,7 +25,7 @@ import java.util.List;
  * @param view the table, and the translation of its stored documents to the present column names
  * @param sealer decrypts <b>sealed</b> rows, which are encrypted with the key of their subject
  */
-record Deadlines(ColumnView view, RowSealer sealer) {
+record ExpiryTimes(ColumnView view, RowSealer sealer) {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**

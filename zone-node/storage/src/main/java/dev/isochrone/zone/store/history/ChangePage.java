@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param upTo no change is missing up to this position, where the next page continues
  */
-public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
+public record ChangePage(List<StoredChange> changes, FeedPosition upTo) {
   /** The maximum size of a page. A page has its first change even if that exceeds the limit. */
   public record Limit(int changesMax, int bytesMax) {}
 
@@ -22,7 +22,7 @@ public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
    * @param all the changes up to {@code upTo}, in order
    * @param hasTakenLong if it returns true, the page ends as at the limit
    */
-  public static ChangeRun take(
+  public static ChangePage take(
       Iterator<StoredChange> all, FeedPosition upTo, Limit limit, BooleanSupplier hasTakenLong) {
     List<StoredChange> taken = new ArrayList<>();
     long bytes = 0;
@@ -41,11 +41,11 @@ public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
           FeedPosition whole = next.position().beforeTime();
           FeedPosition end = taken.get(0).position().isAfter(whole) ? last : whole;
           taken.removeIf(change -> change.position().isAfter(end));
-          return new ChangeRun(taken, end);
+          return new ChangePage(taken, end);
         }
       }
       taken.add(next);
     }
-    return new ChangeRun(taken, upTo);
+    return new ChangePage(taken, upTo);
   }
 }

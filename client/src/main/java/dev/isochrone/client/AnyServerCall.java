@@ -29,7 +29,7 @@ import java.util.function.Function;
  * @param <A> the answer's message
  * @param <V> the parsed answer
  */
-final class FailoverCall<Q, A, V> {
+final class AnyServerCall<Q, A, V> {
   /**
    * Maximum time for one server while there are others to try. Connecting around the world takes
    * well under a second, but on a busy machine the first connection of a process can take this
@@ -46,7 +46,7 @@ final class FailoverCall<Q, A, V> {
   private boolean isRepeatable = true;
   private final Set<RefusalCode> refusals = EnumSet.noneOf(RefusalCode.class);
 
-  FailoverCall(
+  AnyServerCall(
       Channels channels,
       MethodDescriptor<Q, A> method,
       Q request,

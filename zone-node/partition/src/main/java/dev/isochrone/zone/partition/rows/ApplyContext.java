@@ -48,7 +48,7 @@ import java.util.SortedMap;
  * @param forgotten what the partition remembers of the deleted multi-master rows that it has
  * removed, so that a new write of such a row still replaces the deletion
  */
-public record RoutingRules(
+public record ApplyContext(
     SortedMap<Integer, ActiveRule> rules,
     PartitionIdentity identity,
     Collection<PeerProgress> peers,
@@ -65,9 +65,9 @@ public record RoutingRules(
           Duration.ofMillis(10));
 
   /** The rules of a partition whose log has begun. */
-  public static RoutingRules of(PartitionMetadata metadata) {
+  public static ApplyContext of(PartitionMetadata metadata) {
     PartitionMetadata.Parts parts = metadata.parts();
-    return new RoutingRules(
+    return new ApplyContext(
         parts.rules(),
         metadata.identity().orElseThrow(),
         parts.peers().values(),
@@ -79,8 +79,8 @@ public record RoutingRules(
   }
 
   /** The rules for the present command of a partition whose log has begun. */
-  public static RoutingRules of(StateView state) {
-    return new RoutingRules(
+  public static ApplyContext of(StateView state) {
+    return new ApplyContext(
         state.rules(),
         state.identity().orElseThrow(),
         state.peers().values(),

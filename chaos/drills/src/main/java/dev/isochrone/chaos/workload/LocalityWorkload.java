@@ -24,7 +24,7 @@ import java.util.List;
  *
  * <p>A node counts round trips by user, so no other client of SQL may run in B meanwhile.
  */
-final class LocalWorkload implements WorkloadDefinition {
+final class LocalityWorkload implements WorkloadDefinition {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -36,22 +36,22 @@ final class LocalWorkload implements WorkloadDefinition {
   /** The tenants 1 and 2 live in B, and 3 in A. */
   private static final List<Request> REQUESTS =
       List.of(
-          new Request("connect", 0, LocalWorkload::connect),
+          new Request("connect", 0, LocalityWorkload::connect),
           Request.of("login", 0, "SELECT * FROM users WHERE email = '1@example.org' LIMIT 1"),
           Request.of("get", 0, "SELECT * FROM projects WHERE id = 1"),
-          new Request("newest_orders", 0, LocalWorkload::listOrders),
+          new Request("newest_orders", 0, LocalityWorkload::listOrders),
           Request.of("insert", 0, "INSERT INTO projects (tenant_id) VALUES (1) RETURNING id"),
           Request.of("product", 0, "SELECT * FROM products WHERE id = 1"),
-          new Request("order", 0, LocalWorkload::order),
+          new Request("order", 0, LocalityWorkload::order),
           Request.of("update", 0, "UPDATE projects SET name = now() WHERE id = 1 RETURNING id"),
           Request.of("counter", 0, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING n"),
-          new Request("delete", 0, LocalWorkload::deleteOrder),
+          new Request("delete", 0, LocalityWorkload::deleteOrder),
           Request.of("nextval", 0, "SELECT max(nextval('invoices')) FROM generate_series(1, 1000)"),
-          new Request("sign_up", 3, LocalWorkload::signUp),
+          new Request("sign_up", 3, LocalityWorkload::signUp),
           Request.of("remote_get", 1, "SELECT * FROM projects WHERE id = 3"),
           Request.of(
               "remote_update", 1, "UPDATE projects SET name = 'other' WHERE id = 3 RETURNING id"),
-          new Request("transfer", 3, LocalWorkload::transfer),
+          new Request("transfer", 3, LocalityWorkload::transfer),
           Request.of("count", 2, "SELECT count(*) FROM counters"));
 
   private final WorkloadContext context;
@@ -84,7 +84,7 @@ final class LocalWorkload implements WorkloadDefinition {
     }
   }
 
-  LocalWorkload(WorkloadContext context) {
+  LocalityWorkload(WorkloadContext context) {
     this.context = context;
     this.here = context.regions().get(1 % context.regions().size());
     this.sql = context.newSession(here);
