@@ -176,6 +176,8 @@ final class Dispatcher implements AutoCloseable {
   }
 
   /** Continues a request after a delay, or fails it if the client closes before that. */
+  // Register before scheduling. A concurrent `close` then either finds the request in the set, or
+  // has stopped the timer already, so that `schedule` fails.
   void continueAfter(RequestExecution<?> execution, Duration delay, Runnable nextStep) {
     delayedRequests.add(execution);
     Runnable continuation =

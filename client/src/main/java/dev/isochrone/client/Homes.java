@@ -69,7 +69,8 @@ public final class Homes {
    */
   public HomeMove move(TableName table, HomeScope scope, Region to)
       throws RefusedException, InterruptedException {
-    // The version of the preview keeps a delayed attempt from undoing a later move.
+    // The real request names the home version of the preview. If the rows are moved by another
+    // request after that, it is refused. So a delayed attempt can't undo a later move.
     HomeMove planned = preview(table, scope, to);
     return planned.isUnchanged()
         ? planned
@@ -144,7 +145,15 @@ public final class Homes {
     return HomesWire.toProto(table, scope, to).setRequest(client.nextRequestId());
   }
 
-  /** Repeats the request while the controllers elect a leader, or a node does not answer. */
+  /**
+   * Repeats the request while the controllers elect a leader, or a node does not answer. Each
+   * attempt goes to the next node, and gets only a part of the time if there are several.
+   *
+   * <p>A refusal is thrown at once if a repetition can't help, if the request is outdated ({@code
+   * READ_AGAIN}), or if a region's state forbids the move ({@code REGION_BUSY}). Otherwise the
+   * attempts end at the deadline. If one of them may have reached the controllers, the caller then
+   * gets {@code OUTCOME_UNKNOWN} instead of the last refusal, unless this is a preview.
+   */
   private HomeMove send(TableName table, HomeScope scope, MoveHomeRequest request)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = client.newDeadline();

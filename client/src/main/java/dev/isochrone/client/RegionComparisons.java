@@ -186,8 +186,11 @@ public final class RegionComparisons {
     Table table = client.table(spec.name().toString());
     ReadAnswer atHome = table.get(key, Consistency.STRONG);
     Region home = atHome.header().home().region();
-    // After a move, the wrong copy may be the one in the new home.
+    // `writer` is the region whose partition was compared. If the row has moved from there, the
+    // wrong copy may be the one in the new home, so the newest version of all holders is read.
     ReadAnswer newest = home.equals(writer) ? atHome : table.get(key, allCopies(spec, home));
+    // The write goes to the home, so its condition is the home's version, also if the content comes
+    // from another region.
     Condition isUnchanged = Condition.on(atHome.header().version());
     try {
       if (newest.document().isPresent()) {
@@ -230,7 +233,8 @@ public final class RegionComparisons {
 
   /**
    * Picks the leader's answer from those of all nodes of a region, since only the leader serves the
-   * call.
+   * call. A success comes first, then a refusal that the leader may have given. If there are only
+   * refusals of {@code OF_OTHER_NODES}, no leader has answered.
    */
   private static <T> Outcome<T> leaderAnswer(
       Region home, int partition, Map<NodeId, Outcome<T>> answers) {

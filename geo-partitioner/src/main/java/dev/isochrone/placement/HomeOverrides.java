@@ -119,8 +119,10 @@ public record HomeOverrides(
 
   /**
    * Attaches an {@code Index} to the moved homes of a table. A token can't be reversed, so this
-   * method hashes the names of the regions that the moves mention, and keeps the results that are
-   * among the tokens.
+   * method guesses: it hashes the names of the regions that the moves mention, each as a home value
+   * and as a rule home, and keeps the results that are among the tokens. An {@code IndexedMap}
+   * carries the index, since a record can't have a field for a cache. The constructor does not
+   * index such a map again.
    */
   private static SortedMap<Bytes, MovedHome> index(
       Bytes secret, int tableId, SortedMap<Bytes, MovedHome> moved) {

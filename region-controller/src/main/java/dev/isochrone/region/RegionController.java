@@ -103,6 +103,11 @@ public final class RegionController implements AutoCloseable {
   private final DirectoryWaits waits;
   private final RpcServer server;
 
+  /**
+   * Creates all parts, and listens. The survey {@code fences} tells the driver of the standbys
+   * whenever a load or staged commit waits for a fence. Only then may that driver bar a region that
+   * is away, so that they go on without it.
+   */
   private RegionController(
       ControllerHost host, ProcessDiagnostics process, Ticker ticker, CloseOnFailure cleanup)
       throws IOException {
@@ -211,6 +216,10 @@ public final class RegionController implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts what holds callers' requests until a directory has a newer version, and what propagates
+   * the global directory between the controllers.
+   */
   private DirectoryWaits startWaits() {
     DirectoryWaits started =
         new DirectoryWaits(

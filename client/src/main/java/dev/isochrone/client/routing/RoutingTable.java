@@ -71,7 +71,8 @@ public final class RoutingTable {
       for (PartitionEntry partition : region.layout().entries()) {
         // A partition recognises a repeated write by its number in the client's write session. The
         // child of a split continues the sessions of its parent. So it gets the parent's id here,
-        // and the client numbers the writes to both together.
+        // and the client numbers the writes to both together. The entries are ordered by id, so the
+        // parent is in the list already.
         PartitionReplicas.PartitionId id =
             partition.isChild()
                 ? replicas.get(partition.parent()).id()
@@ -127,8 +128,9 @@ public final class RoutingTable {
 
   /**
    * The region that serves this table to the client: its own if it may hold the rows, otherwise the
-   * first region by name that may. The nearest other one stands in for a region that is failed
-   * over.
+   * first region by name that may. If that region is failed over or avoided, the nearest other
+   * region with a copy stands in for it, or else the nearest that may hold the rows. Without such a
+   * region, the first choice stays.
    */
   public Region servingRegion(TableSpec table) {
     Region region = directory.servingRegion(table, localRegion);
@@ -181,6 +183,8 @@ public final class RoutingTable {
    */
   List<Endpoint> nearestFirst(
       TableSpec table, Optional<DomainName> domain, Slot slot, int rotation) {
+    // A region can serve the scan if it has copies of all rows of its own residency domain, and
+    // that is the requested domain, if one is requested.
     Predicate<Region> isComplete =
         region ->
             directory.holdsDomain(table, region)
@@ -233,6 +237,7 @@ public final class RoutingTable {
   }
 
   /** Returns all nodes, the nearest first, for requests that every node can answer. */
+  // No row is involved, so any region will do as the home. The client's region still comes first.
   public List<Endpoint> allNodes(int rotation) {
     List<Endpoint> servers = new ArrayList<>();
     for (RegionReplicas regionReplicas : order(regions.keySet().iterator().next())) {

@@ -106,7 +106,8 @@ final class MatchIndexGuard implements ServerInterceptor {
       Map<Long, AppendEntriesRequestProto> heartbeats) {
     AppendEntriesRequestProto heartbeat = heartbeats.remove(reply.getServerReply().getCallId());
     RaftServer.Division division = divisions.find(reply.getServerReply().getRaftGroupId());
-    // During an install, report only committed entries, so that the leader repeats its request.
+    // During an install, answer a rejected append as if the log ended at the commit index. With a
+    // longer log, the leader would stop repeating its request to install.
     if (reply.getResult() == AppendResult.INCONSISTENCY
         && division != null
         && Divisions.machine(division).isInstalling()) {
@@ -115,6 +116,8 @@ final class MatchIndexGuard implements ServerInterceptor {
     } else if (reply.getResult() != AppendResult.SUCCESS || division == null) {
       return answer;
     }
+    // Ratis' answer to a heartbeat has no match index, so it is derived. In both cases, report only
+    // what is on disk.
     long match = heartbeat == null ? reply.getMatchIndex() : provenMatchIndex(heartbeat, division);
     long flushed = Math.min(match, division.getRaftLog().getFlushIndex());
     return flushed == reply.getMatchIndex()
@@ -136,6 +139,9 @@ final class MatchIndexGuard implements ServerInterceptor {
   /**
    * The answer to a request to install a state if this member needs none, because the leader's log
    * has all entries that it lacks. Null if the member needs a state, or can't tell.
+   *
+   * <p>It tells only for a "notification", the request that names the first entry of the leader's
+   * log. A request during an install, or of another term than the member's, is left to Ratis.
    */
   private @Nullable InstallSnapshotReplyProto alreadyInstalledReply(
       InstallSnapshotRequestProto install) {
@@ -163,8 +169,11 @@ final class MatchIndexGuard implements ServerInterceptor {
 
   /**
    * The last index up to which this log is known to equal the leader's log, which begins with
-   * {@code first}. The commit index is unknown after a restart; but if two logs share an entry,
-   * they share all entries before it.
+   * {@code first}. Committed entries are equal in all logs, so the commit index is the answer if it
+   * reaches {@code first}. The commit index is unknown after a restart; but if two logs share an
+   * entry, they share all entries before it. So the index of {@code first} is the answer if this
+   * log has that entry on disk. Otherwise the answer is {@code NOTHING}, because the leader could
+   * not continue from an earlier index.
    */
   private static long sharedUpTo(RaftLog log, TermIndexProto first) {
     long committed = log.getLastCommittedIndex();

@@ -88,6 +88,12 @@ final class MembersGuard implements ServerInterceptor {
     };
   }
 
+  /**
+   * Passes a request to install a state on to Ratis. A request from a deposed leader, or one that a
+   * later request of the same leader has overtaken, goes on without its members, because these may
+   * be outdated. Otherwise the announced members count as stored once they are on disk, and no
+   * older change waits to be applied over them.
+   */
   private void guard(
       InstallSnapshotRequestProto install, Consumer<InstallSnapshotRequestProto> ratis) {
     RaftServer.Division member = divisions.find(install.getServerRequest().getRaftGroupId());
@@ -148,8 +154,12 @@ final class MembersGuard implements ServerInterceptor {
 
   /**
    * Notes the request's commit index for {@code hasApplied}, if a change of members is not
-   * committed yet. Ratis itself commits later, on another thread, and possibly after an install has
-   * begun.
+   * committed yet and no install is running. Ratis itself commits later, on another thread, and
+   * possibly after an install has begun.
+   *
+   * <p>The index counts only if this log has the request's last entry, or a heartbeat's previous
+   * entry. Up to that entry the log equals the leader's. Later entries may be those of a former
+   * leader, so the noted index never exceeds that entry's.
    */
   private static void noteCommit(RaftServer.Division member, AppendEntriesRequestProto append) {
     RaftLog log = member.getRaftLog();
@@ -167,7 +177,13 @@ final class MembersGuard implements ServerInterceptor {
     }
   }
 
-  /** Lets Ratis process an append with entries, and restores the changes that it forgets. */
+  /**
+   * Lets Ratis process an append with entries, and restores the changes that it forgets. An append
+   * that begins at or before the latest known change can remove that change from the map. Members
+   * that came with a state can't be read from the log again, so they are protected first. After the
+   * append, the map should reach the latest change that it had before or that the request has. If
+   * it does not, it is refilled from the log.
+   */
   private static void keepChanges(
       RaftServer.Division member, AppendEntriesRequestProto append, Runnable ratis) {
     try {
@@ -203,8 +219,10 @@ final class MembersGuard implements ServerInterceptor {
       RaftLog log = member.getRaftLog();
       RaftConfiguration members = member.getRaftConf();
       long committed = log.getLastCommittedIndex();
-      // Nothing is moved if no entry is committed, if the members are committed or come from this
-      // log, if the committed entry is itself a change, or during an install.
+      // Nothing is moved in these cases: no entry is committed, so there is no index to move to;
+      // the members are committed, so no append removes them; they come from this log, where they
+      // can be read again; the committed entry is itself a change, which has that index in the map;
+      // or an install is running.
       if (committed == RaftLog.INVALID_LOG_INDEX
           || members.getLogEntryIndex() <= committed
           || isChange(log, members.getLogEntryIndex())

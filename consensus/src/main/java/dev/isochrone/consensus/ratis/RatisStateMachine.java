@@ -221,9 +221,12 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   /**
    * The last applied or durable entry, if a leader of {@code leaderTerm} must have it too, because
    * it was committed in an earlier term. {@link DivergenceGuard} compares it with that leader's
-   * log. Empty if that leader was deposed, an entry of its term was applied, or the group has not
-   * started. It never waits for the start, because the start needs the lock of {@link GroupGate},
-   * which the caller holds.
+   * log. The durable entry can be the later one if several state machines share the log.
+   *
+   * <p>Empty if that leader was deposed, which shows as a later term of this member. Also empty if
+   * an entry of that leader's term or a later one was applied, or if the group has not started. It
+   * never waits for the start, because the start needs the lock of {@link GroupGate}, which the
+   * caller holds.
    */
   Optional<LogPosition> appliedBefore(long leaderTerm) {
     TermIndex last = getLastAppliedTermIndex();
@@ -279,10 +282,14 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private void purgeStep(long applied) {
     try {
       RaftServer.Division self = getServer().join().getDivision(getGroupId());
+      // An entry is not needed if all members have committed the next one. It is also given up once
+      // `keptEntriesMax` entries follow it, and a member that lacks it must then install a state.
       long notNeeded = Math.max(committedByAll(self) - 1, applied - keptEntriesMax);
       // Limit the purge to applied entries too, because the checkpoint of an installed state is
       // ahead of them until Ratis continues with that state.
       long upTo = Math.min(Math.min(state.checkpointedUpTo().index(), applied) - 1, notNeeded);
+      // `step` is the end of the next piece of about one segment. The rest follows after later
+      // entries.
       long step = purgeSteps.next(upTo);
       isPurging = step < upTo;
       if (step >= Math.max(0, self.getRaftLog().getStartIndex())) {
@@ -386,8 +393,8 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
       if (own != null
           && own.getTerm() != position.term()
           && own.getIndex() > log.getLastCommittedIndex()) {
-        // Ratis drops only a log that ends before the state. It would keep a deposed leader's
-        // entries.
+        // This log has an uncommitted entry of another term at the state's position, from a deposed
+        // leader. Ratis drops only a log that ends before the state, and would keep that entry.
         IOUtils.getFromFuture(log.truncate(own.getIndex()), () -> "truncating the log");
       }
     }

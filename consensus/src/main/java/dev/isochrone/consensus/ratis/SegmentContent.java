@@ -93,7 +93,9 @@ final class SegmentContent {
 
   /**
    * Classifies the unsound entry that begins at this offset. It is incomplete if the file's last
-   * bytes other than zero end inside it, and torn if a sector of zeros begins inside it.
+   * bytes other than zero end inside it, so that at least its whole checksum is missing. Fewer
+   * zeros at its end prove nothing, because a checksum can end with zeros. It is torn if a sector
+   * of zeros begins inside it, or if the rest of its first sector is zeros.
    */
   private Rest classify(int start) {
     if (isInterrupted(start, zerosBefore(bytes.length), SUM_BYTES)) {
@@ -138,6 +140,11 @@ final class SegmentContent {
   /**
    * Reads the head of the next entry. Its length must agree with its fields, because a damaged
    * length would make all later entries look like the rest of an incomplete one.
+   *
+   * <p>The message has the term and the index as varints, which protobuf leaves out if they are 0.
+   * Then comes the body, with a length of its own, and the message must end where the body does.
+   * The result is empty if that is not so, if the index is not the next one, or if the head does
+   * not end before {@code limit}.
    */
   private Optional<Frame> frame(int start, int limit) {
     CodedInputStream in = CodedInputStream.newInstance(bytes, start, limit - start);

@@ -292,10 +292,12 @@ public record GlobalDirectoryState(
    * The copy with which a restore founds a new Raft group. Earlier releases can't follow that, so
    * the format level rises.
    *
-   * <p>It skips the numbers that {@link GlobalDirectoryCommand.Restore} does not skip itself. It
-   * also skips so many versions that a former majority stays behind if it returns. The gap in the
-   * home versions tells nodes that moves which they know of may be lost. Nodes must confirm the
-   * lease policy again, because they may obey a lost one.
+   * <p>The copy may lack the last changes, so numbers that servers may have seen must not be used
+   * again. {@link GlobalDirectoryCommand.Restore} skips some of them itself. This method also skips
+   * origins, and versions of the lease policy and the access policy. It skips a million versions of
+   * the directory, so that the controllers of the former group still have a lower version if they
+   * return. The gap in the home versions tells nodes that moves which they know of may be lost.
+   * Nodes must confirm the lease policy again, because they may obey a lost one.
    */
   public GlobalDirectoryState forNextGeneration() {
     return copy(next -> {
@@ -374,6 +376,12 @@ public record GlobalDirectoryState(
     return CommandResult.done(founded);
   }
 
+  /**
+   * Adds a region; repeating that with the same settings changes nothing. A region with data must
+   * wait for a join, a departure or a relocation that is under way, and a witness only for a
+   * departure. A region with data "joins later" if the first regions have placed their partitions,
+   * and then needs a copy of their rows.
+   */
   private CommandResult<GlobalDirectoryState> addRegion(RegionSpec spec) {
     RegionRecord regionRecord = regions.get(spec.region());
     if (regionRecord != null) {
@@ -486,6 +494,11 @@ public record GlobalDirectoryState(
         numbers.withNextOrigin());
   }
 
+  /**
+   * Stores the nodes and partitions that a region's own directory has sent. A publication that is
+   * not newer than the stored one is ignored. Otherwise the version rises by as much as that of the
+   * region's directory has risen since the last publication.
+   */
   private CommandResult<GlobalDirectoryState> publish(GlobalDirectoryCommand.Publish publish) {
     RegionRecord regionRecord = regions.get(publish.region());
     if (regionRecord == null) {
@@ -530,8 +543,9 @@ public record GlobalDirectoryState(
    * Accepts a next state, or refuses it if the constructor of {@link Directory} rejects it.
    *
    * <p>While a region joins, this also records the present holders of all tables in the plan of
-   * copies, for new tables too. That must happen before any view has the region, which could
-   * otherwise displace a holder although it lacks the rows.
+   * copies, for new tables too. A table with a limited number of copies is stored only in some
+   * regions. The joining region appears in the directory once it publishes its partitions. Without
+   * the record, it could then be chosen in place of a holder, although it lacks the rows.
    */
   public CommandResult<GlobalDirectoryState> validated(GlobalDirectoryState next) {
     try {

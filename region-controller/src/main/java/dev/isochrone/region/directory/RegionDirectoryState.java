@@ -213,6 +213,8 @@ public record RegionDirectoryState(
             .flatMap(id -> Optional.ofNullable(nodes.get(id)).stream())
             .map(node -> node.entry().zone())
             .toList();
+    // `zones` has an entry for each known node. So all nodes must be known, their number must be
+    // right, and no two may share a zone.
     boolean fits =
         zones.size() == replicas
             && partition.replicas().size() == replicas

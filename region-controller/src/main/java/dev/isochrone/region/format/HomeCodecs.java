@@ -213,6 +213,12 @@ final class HomeCodecs {
     return new FailBack(request(in), TopologyCodecs.region(in));
   }
 
+  /**
+   * Writes the home versions, the moved scopes and the history of their changes.
+   *
+   * @param hasCuts whether the format of the stored directory is new enough to have the cuts of
+   * failovers. The reader must pass the same value
+   */
   static void homes(ByteWriter out, MovedHomes homes, boolean hasCuts) {
     versions(out.u32(homes.versions().current()), homes.versions().failovers());
     if (hasCuts) {
@@ -222,6 +228,12 @@ final class HomeCodecs {
     CodecSupport.list(out, homes.history(), HomeCodecs::change);
   }
 
+  /**
+   * Reads what the other {@code homes} has written. The policy of region leases is not part of this
+   * section, so the result has none. The scopes must be stored in the order in which {@code
+   * MovedHomes} lists them, because {@code withValues} matches its values to the scopes by
+   * position.
+   */
   static MovedHomes homes(ByteReader in, boolean hasCuts) throws FormatException {
     HomeVersions versions =
         new HomeVersions(
@@ -252,6 +264,11 @@ final class HomeCodecs {
     return homes.with(scopes);
   }
 
+  /**
+   * Writes a moved scope: its present home with the epoch, its former homes with the home version
+   * at which each lost the rows, the reason and time of the last move, and the regions whose
+   * failovers moved it. Its home value is written later, by {@code values}.
+   */
   private static void moved(ByteWriter out, MovedScope moved) {
     TableCodecs.name(out, moved.table());
     scope(out, moved.scope());

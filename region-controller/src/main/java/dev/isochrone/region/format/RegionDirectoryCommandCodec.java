@@ -130,6 +130,11 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
         in.nonNegativeInt("partition"), in.nonNegativeLong("number of the split"));
   }
 
+  /**
+   * Reads the command that {@code COPY_FIRST} wraps, which follows whole, with its own format
+   * number. The wrapper says that its split or merge copies the rows before their slots change
+   * hands.
+   */
   private static RegionDirectoryCommand copyFirst(ByteReader in) throws FormatException {
     if (in.u8() == FORMAT && command(in) instanceof LayoutCommand wrapped) {
       return new LayoutCommand.CopyFirst(wrapped);
@@ -152,6 +157,10 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
         TopologyCodecs.topology(in));
   }
 
+  /**
+   * Writes, by node and partition, the last log position that the node is known to have had on
+   * disk.
+   */
   static void logs(ByteWriter out, SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs) {
     out.varint(logs.size());
     logs.forEach((node, positions) -> {

@@ -119,6 +119,11 @@ public final class BalanceDriver {
     nodes.noteLoad(List.of());
   }
 
+  /**
+   * Begins a round if the interval has passed, or ends the present round once the nodes have
+   * answered. Reports that were asked for more than {@code INTERVAL_MAX} ago count as missing. The
+   * policy then decides nothing, and the waiting time of its planned step begins again.
+   */
   private void advance(ClusterId cluster, RegionEntry region) {
     long now = ticker.nanos();
     if (reports.isEmpty() && now - askedNanos >= intervalNanos) {
@@ -146,6 +151,10 @@ public final class BalanceDriver {
         : Map.of();
   }
 
+  /**
+   * Starts a step without waiting for its result. A transfer can name a second log that goes the
+   * other way in exchange, which is transferred only after the first one has succeeded.
+   */
   private void take(ClusterId cluster, RegionEntry region, BalancePolicy.Step step) {
     if (step instanceof BalancePolicy.Transfer transfer) {
       var _ =

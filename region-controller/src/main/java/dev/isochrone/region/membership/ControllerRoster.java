@@ -78,6 +78,7 @@ public final class ControllerRoster {
     departures = global.departures();
     Set<Region> configured =
         config.controllers().stream().map(ControllerEntry::region).collect(Collectors.toSet());
+    // The configuration is the authority for its own regions. The directory only adds the others.
     global.regions().values().stream()
         .map(region -> region.spec())
         .filter(spec -> !configured.contains(spec.region()))
@@ -119,6 +120,8 @@ public final class ControllerRoster {
     config.voters().forEach(voter -> regions.put(voter.id(), voter.region()));
     if (global.hasMovingVotes()) {
       known.forEach((id, at) -> regions.put(id, at.region()));
+      // Leave out configured controllers whose region was never added. Those of a departing or
+      // removed region stay, because they may still have a vote.
       regions
           .values()
           .removeIf(its -> !global.regions().containsKey(its) && !departures.contains(its));
@@ -132,7 +135,10 @@ public final class ControllerRoster {
     return voters.isEmpty() ? List.copyOf(known.values()) : voters;
   }
 
-  /** The other voters that answer: those of this region, or without any, those of all regions. */
+  /**
+   * The other voters that answer: those of this region, or without any, those of all regions. If no
+   * voter is known to answer, all voters count.
+   */
   public List<MemberEndpoint> nearestVoters() {
     List<MemberEndpoint> others =
         (answering.isEmpty() ? voters() : controllersOf(answering))
@@ -168,8 +174,9 @@ public final class ControllerRoster {
 
   /**
    * Asks all other controllers for their seats, their places in the Raft groups of both
-   * directories. An answer from another cluster, or under another name, is ignored. The future
-   * never fails.
+   * directories. An answer from another cluster, or under another name, is ignored. {@code
+   * NOT_SUPPORTED} shows a controller of an earlier release, which does not know the question. The
+   * future never fails.
    */
   public CompletableFuture<Survey> survey(ControllerReport self) {
     Map<NodeId, Region> staying = staying();

@@ -67,6 +67,7 @@ final class LogMoves {
     if (problem.isPresent()) {
       return state.refused(RefusalCode.INVALID_REQUEST, problem.get());
     }
+    // The hosts of an earlier target stay, because those nodes may have become members already.
     List<NodeId> hosts =
         Stream.of(replicas, current == null ? List.<NodeId>of() : current.hosts(), command.to())
             .flatMap(List::stream)
@@ -127,12 +128,16 @@ final class LogMoves {
     }
     Layout layout = state.layout().orElseThrow();
     Optional<PartitionEntry> merging = layout.merging();
+    // The merging child's log is needed until its target has taken the rows. Only the leader of the
+    // target can tell when that is, so the child's own report is ignored.
     if (merging.isPresent() && merging.get().log() == command.log()) {
       return state; // Only the leader of its parent can tell that it is no longer needed.
     }
     RegionDirectoryState ended =
         state.change(next -> {
           settle(next, command.log(), layout.sharing(command.log()), move.to());
+          // If this is the log of a merge's target, the merge is complete. The child's log ends
+          // too, and a list without nodes marks its partition as merged.
           merging
               .filter(child -> next.layout.orElseThrow().mergeTarget(child).log() == command.log())
               .ifPresent(child -> settle(next, child.log(), List.of(child), List.of()));
@@ -142,6 +147,14 @@ final class LogMoves {
         : ended;
   }
 
+  /**
+   * Gives some partitions of a log a new log, which has the least of their ids. A repeated command
+   * finds that log with exactly these partitions, and changes nothing.
+   *
+   * <p>The division is refused while the log moves. The partitions must all belong to the log, and
+   * must not include the one whose id the log has. Both logs must keep {@code sharingMin}
+   * partitions.
+   */
   static CommandResult<RegionDirectoryState> divide(
       RegionDirectoryState state, LayoutCommand.DivideLog command) {
     List<PartitionEntry> sharing =

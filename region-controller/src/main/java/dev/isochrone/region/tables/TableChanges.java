@@ -54,6 +54,10 @@ record TableChanges(GlobalDirectoryState state) {
     };
   }
 
+  /**
+   * Creates a table. The directory remembers recent requests, so a repeated one creates nothing. An
+   * existing table of that name counts as success if it has the same definition.
+   */
   CommandResult<GlobalDirectoryState> create(String request, TableSpec definition) {
     if (state.numbers().tableCreatedBy(request).isPresent()) {
       return CommandResult.done(state); // Even if the table was changed or dropped since.
@@ -130,7 +134,8 @@ record TableChanges(GlobalDirectoryState state) {
 
   /**
    * Replaces a table's attributes. In a dropped table that is kept, only the ancestry can change,
-   * the record of where its rows come from.
+   * the record of where its rows come from. {@code kept} is such a table, if the command changes
+   * nothing else. Any other command takes the usual checks.
    */
   private CommandResult<GlobalDirectoryState> setAttributes(TableCommand.SetAttributes set) {
     Ancestry wanted = set.attributes().ancestry();
@@ -186,10 +191,16 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Drops a table for good. A table that SQL defines is refused while it is in use. So is a table
-   * in a staged commit, unless it is a patch whose rows were lost without an heir: dropping that
-   * lets its commit end. If the table is gone but its id has existed, the drop counts as a
-   * repetition.
+   * Drops a table for good. There are four cases:
+   * <ul>
+   * <li>A table in a staged commit is refused, unless it is a patch whose rows were lost without an
+   * heir: dropping that lets its commit end.
+   * <li>A table that SQL defines, unless it is hidden, is refused while it is in use, and is purged
+   * if SQL has dropped it.
+   * <li>Any other table is removed, with what is kept of its earlier states. If it takes part in a
+   * load, the load's hidden table goes too, and its closed table opens again.
+   * <li>If the table is gone but its id has existed, the drop counts as a repetition.
+   * </ul>
    */
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
@@ -242,6 +253,10 @@ record TableChanges(GlobalDirectoryState state) {
    * Whether an id is that of an unrelated table. A table remembers only its first and its present
    * id, and {@code hasHadId} accepts all ids between the two. That can include the id of a former
    * table of the same name, if the first id was reserved before that table got its id.
+   *
+   * <p>For example, a table has the first id 5 and the present id 9, and a dropped table of that
+   * name is kept with the id 7. A late command for table 7 must not change table 9. The two are
+   * told apart by their first ids.
    */
   private boolean belongsToAnother(int id, TableSpec table) {
     TableSpec other = state.sqlTables().byId().get(id);
@@ -297,6 +312,10 @@ record TableChanges(GlobalDirectoryState state) {
     return state.validated(state.change(next -> next.domains.put(domain.name(), domain)));
   }
 
+  /**
+   * Drops a domain, and purges the dropped tables that are kept in it. It is refused, and purges
+   * nothing, if any other table is bound to the domain.
+   */
   private CommandResult<GlobalDirectoryState> dropDomain(DomainName name) {
     Predicate<TableSpec> isBound = table -> table.placement().domains().contains(name);
     GlobalDirectoryState purged = new DroppedTables(state).without(isBound);

@@ -168,9 +168,12 @@ public final class Logins implements AutoCloseable {
         user,
         address,
         check.whenComplete((outcome, fault) -> {
-          // Only successes stay remembered. A remembered password needs no hashing, and so is never
-          // refused as BUSY. That refusal therefore tells a guesser that the password is not the
-          // remembered one, and counts as a wrong guess.
+          // Only successes stay remembered. Equal attempts share the check, and only the one that
+          // removes it counts the failure below.
+          // A remembered password needs no hashing, and so is never refused as BUSY. That refusal
+          // therefore tells a guesser that the password is not the remembered one. A guesser who
+          // keeps the queue full could try passwords without limit, so BUSY counts as a wrong
+          // guess.
           boolean isForgotten =
               !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
           if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
@@ -179,6 +182,10 @@ public final class Logins implements AutoCloseable {
         }));
   }
 
+  /**
+   * Records the result of a login in the audit log. A success is returned only once its record is
+   * on disk, and becomes a refusal if that fails. A refusal does not wait for its record.
+   */
   private <T> CompletableFuture<Outcome<T>> recordLogin(
       String user, String address, CompletableFuture<Outcome<T>> login) {
     // An unknown name may be a password that was typed into the wrong field.
@@ -265,6 +272,11 @@ public final class Logins implements AutoCloseable {
                 }));
   }
 
+  /**
+   * Makes a change only once its start is on disk in the audit log, and then records its result.
+   * The change has happened by then, so its result is returned even if the second record fails or
+   * is slow.
+   */
   private CompletableFuture<Outcome<Long>> recorded(
       AuditEvent started, Supplier<CompletableFuture<Outcome<Long>>> change) {
     return context
@@ -336,6 +348,10 @@ public final class Logins implements AutoCloseable {
     });
   }
 
+  /**
+   * Whether the guesser's address has had too many wrong passwords, for this user or for all users
+   * together. A guesser whose user name is invalid has no user, and only the second limit applies.
+   */
   private boolean isBlocked(Guesser ofUser) {
     return (ofUser.user().isPresent() && failures(ofUser) >= FAILURES_PER_USER_MAX)
         || failures(new Guesser(ofUser.address(), Optional.empty())) >= FAILURES_PER_ADDRESS_MAX;

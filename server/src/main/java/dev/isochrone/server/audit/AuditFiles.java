@@ -172,7 +172,9 @@ final class AuditFiles {
 
   /**
    * The last record, with the end of the newest file. So a reader also gets the bytes and files
-   * that another process has added. Blocks during a write.
+   * that another process has added. It returns this process's own end if the present file is not on
+   * the disk, or may end with the bytes of a failed write, which are no records. Blocks during a
+   * write.
    */
   synchronized End endOnDisk() throws IOException {
     Map.Entry<Long, Path> newest = list(directory).lastEntry();
@@ -212,7 +214,10 @@ final class AuditFiles {
     }
   }
 
-  /** Begins a new file if the current one is full, or was changed by another process. */
+  /**
+   * Removes the bytes of a failed write. Then it begins a new file if the current one is full, or
+   * was changed by another process, which shows as a missing file or another size.
+   */
   private void prepareFile() throws IOException {
     createDirectory(directory);
     Path file = path(end.file());

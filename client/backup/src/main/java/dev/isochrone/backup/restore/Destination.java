@@ -36,7 +36,8 @@ record Destination(Directory directory, TableSpec table) {
   /**
    * Translates a saved table to the cluster's regions. A domain that the cluster has already keeps
    * its regions. The table lacks its ttl, its SQL definition and its option {@code survive}, which
-   * the restore sets after the last row.
+   * the restore sets after the last row. Its id is a placeholder for the made-up directory, whose
+   * constructor rejects a placement that does not fit the regions.
    */
   static Destination of(Selection.Part part, RegionMap regions, Directory cluster)
       throws IOException {
@@ -88,8 +89,9 @@ record Destination(Directory directory, TableSpec table) {
   /**
    * Records from which saved table the new one is restored, so that erasures find both. Each table
    * that is restored from one original is a <b>copy</b> of it, with its own number. That number
-   * hashes the cluster's last table id with the new name. It is unique, because no two tables are
-   * created under one name after the same id.
+   * hashes the cluster's id, its last table id, and the new name. Two restores at once differ in
+   * their names. A later restore under the same name sees a higher last table id, because the first
+   * one has created a table. So the number is unique.
    */
   private static Ancestry ancestry(Selection.Part part, Directory cluster) {
     ByteWriter copy =

@@ -81,9 +81,10 @@ final class Targets {
     for (RestoreMark mark : marks) {
       TableSpec table = bySource.get(mark.source());
       Optional<TableSpec> created = cluster.table(TableName.parse(mark.table())).filter(mark::isOf);
-      // A table counts as begun if a restore to the same moment has created it, and it is
-      // unfinished or wanted again. What an earlier order has finished is live, and its rows may
-      // have changed since.
+      // A table counts as begun if a restore to the same moment has created it in place of a saved
+      // table, and it is unfinished or wanted again. It is wanted again if this order restores
+      // everything, or names it. What an earlier order has finished is live, and its rows may have
+      // changed since.
       if (table != null
           && mark.moment() == wanted.moment.packed()
           && created.filter(present -> isFormOf(table, present)).isPresent()
@@ -97,8 +98,11 @@ final class Targets {
 
   /**
    * Whether a table that a restore has created takes the place of the saved one. That is false for
-   * a copy, and for the index of a table that was restored and then renamed. An index may have got
-   * another name, so its owner is compared; it has no owner until it gets its definition.
+   * a copy, and for the index of a table that was restored and then renamed.
+   *
+   * <p>A user's table must have the saved name. An internal table, such as an index, may have got
+   * another name, so its owner is compared instead. It has no owner until it gets its definition,
+   * and until then it counts in any case.
    */
   private static boolean isFormOf(TableSpec table, TableSpec created) {
     Links links = table.attributes().links();
@@ -122,6 +126,8 @@ final class Targets {
   List<TableSpec> withNeeds() {
     Arrivals arrivals = arrivalsFrom(saved);
     List<TableSpec> tables = new ArrayList<>(wanted.tables);
+    // A restore of everything leaves out the schemas, types and free sequences that the cluster
+    // has.
     if (wanted.isWhole) {
       tables.removeIf(table ->
           saved
@@ -131,6 +137,8 @@ final class Targets {
               .isPresent());
     }
     List<SqlObject> roots = new ArrayList<>(objectsOf(saved, tables));
+    // The copies are no roots themselves, so add the types, functions, extensions and collations
+    // that they need and the cluster lacks.
     copied()
         .flatMap(table -> saved.dependencies().of(table).stream())
         .map(Dependency::target)
@@ -205,8 +213,9 @@ final class Targets {
 
   /**
    * The saved objects that count as coming back: those of the parts, except copies. A restore of
-   * everything also counts the other objects that the cluster lacks. So it keeps the references to
-   * tables of other domains, which later runs bring.
+   * everything also counts the other objects that the cluster lacks: it has neither that very
+   * object, nor another under its name. So the restore keeps the references to tables of other
+   * domains, which later runs bring.
    */
   private Stream<TableSpec> arriving(List<Selection.Part> parts) {
     Arrivals arrivals = arrivalsFrom(saved);
@@ -224,6 +233,7 @@ final class Targets {
         .map(SqlObject::spec);
   }
 
+  /** Tells the operator of each foreign key whose parent is not restored along with its child. */
   private static void noteLiveNeeds(
       Schema schema, List<SqlObject> objects, Arrivals.Fitted fitted, Consumer<String> notes) {
     for (SqlObject object : objects) {

@@ -88,7 +88,9 @@ public final class CostModel {
     this.workload = workload;
     this.layout = layout;
     // For each root: twice the checks that cross the border of its tree, minus the tree's inserts.
-    // A positive result means that the tree is shared.
+    // A positive result means that the tree is shared. A check counts for the parent's tree, and
+    // also for the child's tree unless the parent is a catalog. Only tables with homes by row are
+    // in trees.
     Map<Integer, Long> excess = new HashMap<>();
     workload
         .checks()
@@ -124,7 +126,9 @@ public final class CostModel {
 
   /**
    * Whether a foreign key leads from one tree to another. A parent that is inserted with each new
-   * tenant, such as its address, counts as part of the tenant's tree.
+   * tenant, such as its address, counts as part of the tenant's tree. That exception needs three
+   * things: the child is a {@code by-row} table, other tables refer to the child, and the parent
+   * gets at least one insert for every two checks of the key.
    */
   private boolean leavesTree(ForeignKey key) {
     return rootOf(key.child()) != rootOf(key.parent())
@@ -161,6 +165,10 @@ public final class CostModel {
         .toList();
   }
 
+  /**
+   * All costs of one call: at most one for each read, and then those of its writes. Reads of global
+   * tables cost nothing. Calls that find no row ({@code isEmpty}) write nothing.
+   */
   private List<Need> needsAndDoubts(Calls calls) {
     List<Need> needs = new ArrayList<>();
     List<Read> reads = calls.footprint().reads();
@@ -198,6 +206,7 @@ public final class CostModel {
       return Set.of(Footprint.GIVEN);
     }
     Set<Integer> known = new HashSet<>(Set.of(Footprint.GIVEN));
+    // Repeat until a pass finds no further group.
     for (int size = 0; size < known.size(); ) {
       size = known.size();
       for (Read read : reads) {
@@ -229,7 +238,11 @@ public final class CostModel {
     return group != null && known.contains(group);
   }
 
-  /** Whether only another region can tell that a unique value has no row. */
+  /**
+   * Whether only another region can tell that a unique value has no row. That is so unless the
+   * statement gives the column that tells the home, or gives all columns of a unique index whose
+   * arbiter is near.
+   */
   private boolean asksArbiter(Read read) {
     Set<Integer> given = Set.of(Footprint.GIVEN);
     return !isKnown(read, choice(read.table()).column(), given)
@@ -239,7 +252,10 @@ public final class CostModel {
             .noneMatch(unique -> hasNearArbiter(read.table(), unique));
   }
 
-  /** Adds the cost of using one row of a table with homes by row. */
+  /**
+   * Adds the cost of using one row of a table with homes by row. A row of the tenants' tree, or one
+   * that belongs to its parent, costs nothing unless its tree is shared.
+   */
   private void addRow(int table, List<Need> needs) {
     if (isShared(table)) {
       needs.add(new Need(Cause.SHARED_ROWS, table, ""));
@@ -271,7 +287,8 @@ public final class CostModel {
       return;
     }
     for (Unique unique : workload.table(table).uniques()) {
-      // Column 0 stands for an expression, which every insert is taken to set.
+      // The write needs the index's arbiter if it sets one of its columns. Column 0 stands for an
+      // expression, which every insert is taken to set.
       if ((!Collections.disjoint(unique.columns(), write.columns())
               || (write.verb() == Verb.INSERT && unique.columns().contains(0)))
           && claimsFarAway(table, unique)) {
@@ -285,6 +302,11 @@ public final class CostModel {
     }
   }
 
+  /**
+   * Adds the cost of checking a foreign key. A global parent is free. The parent may be in another
+   * region if it has one home, lies in another tree, or is shared. Otherwise it costs as much as
+   * any use of its row.
+   */
   private void addParent(ForeignKey key, List<Need> needs) {
     Kind kind = choice(key.parent()).kind();
     if (kind == Kind.ONE_HOME
@@ -295,6 +317,13 @@ public final class CostModel {
     }
   }
 
+  /**
+   * Adds the cost of a deletion. Its unique values count only if they are no ids.
+   *
+   * <p>Children that follow the row are in its home, and cost only what their own cascading
+   * deletion costs. Other children may be in any region. Global children are the exception, because
+   * they are searched locally, unless the key cascades and so writes them.
+   */
   private void addDelete(int table, List<Need> needs) {
     for (Unique unique : workload.table(table).uniques()) {
       if (unique.start() == Start.OTHER && claimsFarAway(table, unique)) {
@@ -322,9 +351,14 @@ public final class CostModel {
   }
 
   /**
-   * Whether the arbiter of a unique value is the writer's own region. It is for an id that the
-   * database makes, for an index with the column that tells the home, and for a child that repeats
-   * the id of its parent.
+   * Whether the arbiter of a unique value is the writer's own region. It is in three cases:
+   * <ul>
+   * <li>The index begins with an id that the database makes.
+   * <li>The index has the {@code home_of} column, which tells the home. A table without such a
+   * column has 0 as its {@code column}, which must not match the 0 of an expression.
+   * <li>The index begins with an id that the application gives, and that column also begins a
+   * foreign key to a table with homes by row: the child repeats the id of its parent.
+   * </ul>
    */
   private boolean hasNearArbiter(int table, Unique unique) {
     int column = choice(table).column();

@@ -141,8 +141,10 @@ public final class RowSecurity {
     if (!context.authority().isChecking()) {
       named.put(name, relation);
     }
-    // A view lends nothing to a user who has only grants of the cluster. That user needs grants on
-    // the view's tables, but no right to its schema.
+    // `isOpen` holds for a view whose reader is the caller, was not made by CREATE ROLE, and lacks
+    // SQL's SELECT on the view. The view lends nothing to such a reader, who relies on grants of
+    // the cluster. That reader needs grants on the view's tables, but no right to the view's
+    // schema.
     boolean isOpen =
         relation instanceof View view
             && actor().isPlainCaller()
@@ -213,7 +215,11 @@ public final class RowSecurity {
     }
   }
 
-  /** Notes which columns of a new scan the statement must not name. */
+  /**
+   * Notes which columns of a new scan the statement must not name. That concerns only a reader who
+   * has {@code SELECT} on single columns. Any other reader may read all columns or none, and the
+   * check of the table decides that.
+   */
   void onScan(TableScan scan) {
     Table table = scan.table();
     if (context.authority().isChecking() && !table.object().protection().columns().isEmpty()) {
@@ -258,7 +264,8 @@ public final class RowSecurity {
 
   /**
    * Checks the right to lock the rows of a scan, which counts as an update. A user whom the cluster
-   * grants deletions may lock, too, unless row security applies.
+   * grants deletions may lock, too. So the check is skipped if three things hold: no row security
+   * applies to the role, the role is the caller, and it has the grant to delete from the table.
    */
   void restrictToLockable(TableScan scan) {
     Optional<Actor> before = lender;
@@ -282,8 +289,9 @@ public final class RowSecurity {
     }
     Optional<Actor> before = lender;
     Guarded object = Guarded.of(view.object());
-    // Without the privilege, a role from CREATE ROLE is refused, as is any role without access
-    // control. Other users go on with their own grants.
+    // The reader lacks SQL's privilege. It needs a right to the view itself if the cluster's access
+    // control is off, or if it is a role from CREATE ROLE. Other users go on without a check of the
+    // view, and need their own grants on its tables.
     if (!actor().holds(object, Privilege.SELECT)) {
       if (!context.store().access().policy().isEnabled()
           || context.authority().roles().definition(actor().name()).isDeclared()) {
@@ -292,7 +300,8 @@ public final class RowSecurity {
     } else if (object.protection().has(Flag.INVOKER)) {
       lender = Optional.empty();
     } else if (object.protection().has(Flag.OWNED) || !actor().isSuperuser()) {
-      // A superuser does not get here for a view with a nominal owner, who has no owner's rights.
+      // The view lends its owner's rights, except if the owner is nominal and the reader is a
+      // superuser. That reader keeps its own rights, since a nominal owner has no owner's rights.
       lender = Optional.of(context.authority().actor(object.owner()));
     }
     try {
@@ -304,6 +313,12 @@ public final class RowSecurity {
 
   /**
    * The conditions for a command, over the slots of a scan. Empty if no policies apply to the role.
+   * The first condition is the {@code OR} of the permissive policies, which is false if there is
+   * none. Each restrictive policy adds a further condition. A policy counts if it is for this
+   * command or for all commands, and names a role that the reader counts as.
+   *
+   * @param isForNewRows whether to use a policy's {@code WITH CHECK}, if it has one, instead of its
+   * {@code USING}
    */
   public List<Condition> conditions(TableScan scan, Privilege command, boolean isForNewRows) {
     Table table = scan.table();
@@ -344,8 +359,9 @@ public final class RowSecurity {
    */
   private Scalar bind(TableScan scan, Part.Policy policy, String text) {
     Table table = scan.table();
-    // A view resolves names only to the objects in this map. The policy sees all columns of its
-    // relations.
+    // A view resolves names only to the objects whose OIDs are in this map. For a relation, the
+    // value is the number of columns that the view sees, and the policy sees all columns of its
+    // relations, its `sources`. For a user's function that the text calls, only the OID matters.
     Map<Integer, Integer> widths = new HashMap<>();
     policy
         .sources()
@@ -371,7 +387,8 @@ public final class RowSecurity {
             new ObjectDefinition.Query(text, List.of(Schema.PUBLIC), List.of(), new TreeMap<>()),
             widths);
     // A policy that reads tables would recurse forever if it is reached again from its own
-    // subqueries.
+    // subqueries. A policy without `sources` has no subqueries, so it may be bound again while
+    // another policy of its table is being bound.
     boolean isOutermost = open.add(table.oid());
     if (!isOutermost && !policy.sources().isEmpty()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(

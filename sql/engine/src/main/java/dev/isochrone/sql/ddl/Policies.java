@@ -131,8 +131,9 @@ final class Policies {
     Optional<String> check =
         statement.check().map(source -> textOf(edit, table, source)).or(old::check);
     RowSecurity.Uses uses = usesOf(edit, edit.schema(), table, using, check);
-    // A "verbatim" policy is stored as written; see textOf. It also lists its table and the
-    // relations that it reads. Any other policy lists nothing.
+    // A policy is "verbatim" if its bound expressions can't be printed, as with a subquery. It is
+    // stored as written, and its `sources` list its table and the relations that it reads. Any
+    // other policy lists nothing.
     List<String> sources =
         Stream.concat(Stream.of(table), uses.relations().values().stream())
             .filter(any -> uses.isVerbatim())
@@ -181,8 +182,9 @@ final class Policies {
     for (Mention mention : Mention.in(source.text())) {
       // For a name within a string, the schema goes after the opening quote.
       int at = mention.name().at() + (source.text().charAt(mention.name().at()) == '\'' ? 1 : 0);
-      // The schema is that of the object which the name means now. A "yielding" built-in function
-      // gets pg_catalog, because a user's function of the same name would hide it.
+      // Only a name without a schema gets one: that of the object which the name means now. If it
+      // means no object, but a "yielding" built-in function, it gets pg_catalog. Such a function
+      // yields to a user's function of the same name, which could be created later.
       edit.schema()
           .dependencies()
           .schemaOf(mention, edit.context().searchPath())
@@ -195,6 +197,7 @@ final class Policies {
           .ifPresent(schema -> schemas.put(at, schema));
     }
     StringBuilder text = new StringBuilder(source.text());
+    // Insert from the end, so that the earlier positions stay valid.
     schemas.descendingMap().forEach((at, schema) -> text.insert(at, Names.quote(schema) + "."));
     return text.toString();
   }
@@ -238,6 +241,7 @@ final class Policies {
     for (Table table : edit.schema().tables()) {
       for (Part.Policy policy :
           Iterables.filter(table.object().definition().severed(), Part.Policy.class)) {
+        // Try a policy if its name is still free, and its text names an object that is back.
         if (find(table, policy.name()).isEmpty()
             && policy.texts().stream()
                 .flatMap(text -> Mention.in(text).stream())
@@ -249,6 +253,10 @@ final class Policies {
     return notes;
   }
 
+  /**
+   * Adds a dropped policy to its table again, and returns a note for the user. The policy stays
+   * dropped if the user does not own the table, or if its expressions can't be bound.
+   */
   private static String bringBack(Edit edit, Table table, Part.Policy policy) {
     String subject = "the restrictive policy %s of %s".formatted(policy.name(), table.name());
     try {
@@ -299,7 +307,11 @@ final class Policies {
     }
   }
 
-  /** A new overload could take over a call in a policy, so it needs the owner of that table. */
+  /**
+   * Checks a function that the edit has created or changed. If it is new under its name, it could
+   * take over the calls that policies make to other functions of that name. So the user must own
+   * each table that has policies and depends on one of those functions.
+   */
   private static void checkOverload(Edit edit, UserFunction function) {
     Schema before = edit.draft().basis();
     List<UserFunction> others =
@@ -319,6 +331,11 @@ final class Policies {
    * Sets the flag of row security on the materialized views that read a table with row security.
    * Such a view has copies of hidden rows, and the flag keeps a grant of the cluster on the view
    * from showing them.
+   *
+   * <p>There is work if the changed object has the flag itself, or is a view that reads a table
+   * with the flag. The method then visits the object and all views above it, also through other
+   * views. The user may have no grant on those views, so {@code vouchFor} makes the store accept
+   * their change.
    */
   private static void markCopies(Edit edit, SqlObject object) {
     Dependencies graph = edit.schema().dependencies();
@@ -345,7 +362,12 @@ final class Policies {
     }
   }
 
-  /** Refuses an edit after which a policy fails, or its names mean other columns. */
+  /**
+   * Refuses an edit after which a policy fails, or its names mean other columns. It binds the
+   * policy in the schemas before and after the edit, and requires that each column which it used
+   * before is still used. A policy that the edit has dropped, alone or with its table, needs no
+   * check.
+   */
   private static void checkIntact(Edit edit, Table before, Part.Policy old) {
     if (!(edit.schema().relation(before.oid()).orElse(null) instanceof Table table)
         || !(table.definition().part(old.number()).orElse(null) instanceof Part.Policy policy)) {
@@ -363,6 +385,7 @@ final class Policies {
         return;
       }
     } catch (SqlException e) {
+      // The policy can't be bound, and is refused below, unless the statement was cancelled.
       edit.context().checkCancelled();
     }
     throw SqlException.notSupported(

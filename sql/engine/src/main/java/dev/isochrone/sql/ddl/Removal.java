@@ -159,7 +159,20 @@ final class Removal {
     }
   }
 
-  /** Drops an object, after all that depends on it. */
+  /**
+   * Drops an object, after all that depends on it. Each dependent is treated by the kind of its
+   * edge:
+   * <ul>
+   * <li>A function that has the object in its signature is dropped.
+   * <li>A hidden table, which belongs to the object and is no relation of SQL, is dropped without a
+   * notice, and needs no {@code CASCADE}.
+   * <li>A type loses its check, or is dropped.
+   * <li>Any other relation loses as much as needs the object.
+   * </ul>
+   *
+   * <p>The last two cases skip a dependent that is dropped anyway. An extension also takes with it
+   * the indexes that need it.
+   */
   private void dropObject(int oid, String cause) {
     doomed.add(oid);
     if (edit.schema().relation(oid).orElse(null) instanceof Table table) {
@@ -220,7 +233,8 @@ final class Removal {
   /**
    * Makes the commit fail if the table has rows in other residency domains, when the session has
    * chosen to see only one domain. Such a session may have saved only that domain's values before
-   * it drops them.
+   * it drops them. The drop is noted like a scan of the table, and the commit then requires that
+   * the other domains have no rows of it.
    */
   private void keepUnseenRows(TableSpec table) {
     if (Border.divides(table) && !edit.context().setting(Border.SETTING).orElse("").isEmpty()) {
@@ -233,6 +247,7 @@ final class Removal {
     if (edge.kind() == Dependency.Kind.OWNED) {
       dropRelation(user.oid());
     } else if (edge.kind() == Dependency.Kind.INDEX) {
+      // The OID of an index is that of its table plus the index's number in the table.
       edit.schema()
           .relation(user.oid() + edge.number())
           .ifPresent(index -> dropDependent(index, cause));
@@ -325,7 +340,12 @@ final class Removal {
     }
   }
 
-  /** Removes a part on which nothing depends. */
+  /**
+   * Removes a part on which nothing depends. A foreign key <b>ties</b> the homes if it guarantees
+   * that each row is in the home of its parent. It must be valid, and the only way from the {@code
+   * home_of} column to a parent. So removing a second key of that column can make the remaining key
+   * seem to tie the homes, and {@code untie} corrects that.
+   */
   static void remove(Edit edit, Table table, Part part) {
     boolean wasTied = Reference.ofHomes(edit.schema(), table).isPresent();
     if (part instanceof Part.Indexed) {
@@ -371,6 +391,8 @@ final class Removal {
     String cause = "column " + name + " of " + describe(table);
     subject = subject.isEmpty() ? cause : subject;
     PartitionRules.checkNoKey(table, name, "drop");
+    // The table needs a column that has no field of its own, and so holds the whole document; the
+    // `home_of` column; a column of the home rule; and the column of the ttl.
     if (column.field().isEmpty()
         || table.locality().filter(own -> own.parentColumn() == column.number()).isPresent()
         || table.spec().placement().rule().columns().stream()
@@ -417,6 +439,8 @@ final class Removal {
       }
     }
     Table table = edit.current(before);
+    // A view stores how many leading columns of the table it sees. Lower that number if the dropped
+    // column is among them.
     Views.narrow(edit, table, table.position(column.number()));
     edit.put(
         table.spec(),
@@ -496,6 +520,7 @@ final class Removal {
   /** The schema {@code public} loses its objects, but stays. */
   private void dropSchema(String name, boolean ifExists) {
     Schema schema = edit.schema();
+    // The session's temporary schema can't be dropped, and is reported as missing.
     if (!schema.hasSchema(name) || Temporary.namespaceIn(schema).equals(schema.namespace(name))) {
       edit.skipIf(
           ifExists, SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name));

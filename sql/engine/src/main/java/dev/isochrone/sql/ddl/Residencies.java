@@ -98,6 +98,12 @@ final class Residencies {
     return ImmutableList.copyOf(Traverser.forGraph(neighbours).breadthFirst(first));
   }
 
+  /**
+   * Refuses a placement that the table can't get. The new residency must keep all present domains.
+   * Residency by home needs a table whose rows have different homes. It also needs that this
+   * transaction has not written the table: a node of each other domain rewrites that domain's rows,
+   * and would not know the changes.
+   */
   private static void checkChange(Edit view, Table table, Placement next) {
     Edit.checkTransactional(table.spec());
     checkNotMapped(table);
@@ -125,8 +131,10 @@ final class Residencies {
   }
 
   /**
-   * Refuses a table whose homes a restore has mapped to regions with other names. A residency gives
-   * the table new homes, which have the present names of the regions.
+   * Refuses a table whose homes a restore has mapped to regions with other names. A table with
+   * homes by row normally maps each value of its home column to the region of that name. After such
+   * a restore, 'eu-west' may map to eu-central instead. A residency gives the table new homes,
+   * which have the present names of the regions.
    */
   private static void checkNotMapped(Table table) {
     if (table.isByRow()
@@ -199,7 +207,8 @@ final class Residencies {
 
   /**
    * Filters the rows that a rewrite reads, leaving those that this node must write. When a table
-   * gets residency by home, each domain reads all rows, and keeps its own.
+   * gets residency by home, each domain reads all rows, and keeps its own. Nothing is filtered for
+   * a global or temporary table, or if the domains stay the same.
    */
   static Iterator<@Nullable Object[]> share(
       Table before, Table after, Iterator<@Nullable Object[]> rows) {
@@ -219,8 +228,9 @@ final class Residencies {
                     after.name(), after.spec().placement().domains())
                 .withHint("Give them a home inside first.");
           }
-          // If the table had a residency before, no other domain has read this row. So it is kept,
-          // and the upload refuses it if it is outside.
+          // A row of another domain is dropped only if that domain has read it too. That is so if
+          // the table had no residency before, and is divided now. Otherwise no other domain has
+          // read this row. So it is kept, and the upload refuses it if it is outside.
           return side == Border.Side.INSIDE
               || !Border.divides(after.spec())
               || !before.spec().placement().domains().isEmpty();
@@ -237,6 +247,9 @@ final class Residencies {
     schema.referencesTo(table).forEach(Residencies::check);
     for (Reference reference : schema.referencesFrom(table)) {
       check(reference);
+      // A parent in several domains may now be out of a child's reach, so validate the key again.
+      // That is not needed for a key that is not valid anyway, or for the key of the `home_of`
+      // column, which gives each child the home of its parent.
       if (Border.divides(reference.parent().spec())
           && reference.key().isValid()
           && !reference.givesHome()) {

@@ -132,7 +132,10 @@ final class TableOptions {
     return new TableOptions(options, OF_VIEW::contains, environment);
   }
 
-  /** Returns the home that the options give a sequence. Empty for a regional sequence. */
+  /**
+   * Returns the home that the options give a sequence. Empty for a regional sequence. Exactly one
+   * option must be given: {@code home}, or {@code locality = 'regional'}.
+   */
   static Optional<Region> homeOfSequence(List<Option> written, Environment environment) {
     TableOptions options =
         new TableOptions(written, Set.of("home", "locality")::contains, environment);
@@ -263,7 +266,11 @@ final class TableOptions {
     return read("home_column", name -> Columns.get(table, name));
   }
 
-  /** The placement of the table with these options. */
+  /**
+   * The placement of the table with these options. {@code home} pins all rows to one region. {@code
+   * home_column} gives a rule by that column, but only without {@code locality} or {@code home_of}.
+   * In all other cases the table keeps its rule here.
+   */
   Placement placementOf(Table table) {
     if (has("home") && has("home_column")) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("a table has either a home or a home_column");
@@ -277,6 +284,11 @@ final class TableOptions {
   /**
    * Returns the placement of the table with these options, but with this rule for homes instead of
    * the one that they name. Without a rule, the table keeps its own.
+   *
+   * <p>It starts from the table's placement, which the option {@code policy} turns into that of a
+   * multi-master table. A placement has two kinds of residency: one domain for all rows, or the
+   * {@code homeDomains} of residency by home. The option {@code residency} first clears both, and
+   * then sets the one that it names.
    */
   Placement placementOf(Table table, Optional<HomeRule> rule) {
     Placement old =
@@ -320,6 +332,7 @@ final class TableOptions {
     return named.size();
   }
 
+  /** The placement of a multi-master table with this policy. It keeps only the old residency. */
   private static Placement multiMaster(Placement old, String policy) {
     Placement placement =
         Placement.multiMaster(

@@ -88,6 +88,10 @@ final class FragmentReader {
     this.transactionStart = (Instant) requireNonNull(ValueCodec.read(in));
   }
 
+  /**
+   * Reads the plan and its output slots. The leading flag says whether the top node reduces the
+   * rows, as a partial aggregate or a sort with a limit does.
+   */
   Fragment read() throws FormatException {
     boolean isReduced = flag();
     Node top = node();
@@ -100,6 +104,23 @@ final class FragmentReader {
     return new Surroundings(timeZone, styles, transactionStart, () -> {});
   }
 
+  /**
+   * Reads a plan node with its inputs. The nodes whose parts are not obvious have these, in this
+   * order:
+   * <ul>
+   * <li>{@code LOOKUP}, the right side of a join whose rows are in the scanned row's partition: its
+   * slots, its columns, the id of its table, the first values of the key, the types of those
+   * values, and the conditions on the found rows.
+   * <li>{@code JOIN}: both sides, and whether it is an outer join.
+   * <li>{@code AGGREGATE}: the input, the grouping keys, the values that those keys determine, the
+   * calls, the outputs, whether it merges the states of an earlier phase, and whether a later phase
+   * follows.
+   * <li>{@code SORT}: the input, the keys (each with flags for descending and nulls first), the
+   * outputs, and the number of rows to keep. The writer has added the query's offset to that
+   * number, so the offset here is null.
+   * <li>{@code LIMIT}: the input, and a list of the limit and the offset.
+   * </ul>
+   */
   private Node node() throws FormatException {
     return switch (tag(OfNode.values())) {
       case SCAN -> new LocalRead.Scanned(slots(), columns());
@@ -129,11 +150,18 @@ final class FragmentReader {
     return new Limit(input, new Limit.Bounds(bounds.get(0), bounds.get(1)));
   }
 
+  /**
+   * Reads the call of an aggregate: its function, its arguments and its {@code FILTER} condition.
+   */
   private AggregateCall call() throws FormatException {
     return new AggregateCall(
         new Scalar.Call(routine(), scalars()), /* isDistinct= */ false, List.of(), scalar());
   }
 
+  /**
+   * Reads where each column is stored: its type, its form, its position in the key, its field, and
+   * its value in rows that were written before the column was added.
+   */
   private ColumnReader columns() throws FormatException {
     return new ColumnReader(
         in.list(
@@ -211,6 +239,10 @@ final class FragmentReader {
     return new Type.Field(name, type);
   }
 
+  /**
+   * Reads a slot. Each mention repeats the slot's type, but all mentions of one number return the
+   * same object, with the next free number at its first mention.
+   */
   private ValueSlot slot() throws FormatException {
     long id = in.varint();
     ValueSlot next = new ValueSlot(slots.size(), type(), "", "");

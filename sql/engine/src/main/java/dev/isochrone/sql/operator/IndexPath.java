@@ -99,7 +99,8 @@ public record IndexPath(
 
   /**
    * Whether the equalities give a value for each column of the index. Except in the table's own
-   * key, {@code IS NULL} does not count as a value.
+   * key, {@code IS NULL} does not count as a value, because even a unique index can have many rows
+   * with null.
    */
   public boolean isWhole() {
     return equalities.size() == keys.size()
@@ -109,6 +110,11 @@ public record IndexPath(
   /**
    * Whether it names unique values, or values of the {@code home_of} column, which refers to the
    * parent whose home the row shares. For such a lookup, a {@link HomeSearch} asks only some homes.
+   *
+   * <p>Unique values need an equality for each key of a unique index that is not deferrable. A
+   * deferrable index may have duplicates during a transaction. The {@code home_of} column must be
+   * among the keys with an equality, and that equality must not be {@code IS NULL}, which names no
+   * parent.
    */
   public boolean findsHomes() {
     return (isWhole() && index.isUnique() && !index.isDeferrable())
@@ -167,6 +173,7 @@ public record IndexPath(
    * a value or bound is null, it has no prefix, and so finds no row.
    */
   public Lookup evaluate(Execution run) {
+    // An inverted index gets one query for its tokens in place of a prefix. All searches must hold.
     if (index.isInverted()) {
       TokenQuery query =
           searches.stream()
@@ -192,6 +199,8 @@ public record IndexPath(
           index, Lists.cartesianProduct(choices), Optional.empty(), Optional.empty(), isCovered);
     }
     List<Index.KeyPart> next = index.keys().subList(equalities.size(), keys.size());
+    // A side without bounds still gives a bound, which only excludes nulls. So an empty result
+    // means that a condition can have no row, as when its value is null.
     Optional<Bound> first = Side.LOWER.tightest(from, next, run);
     Optional<Bound> last = Side.UPPER.tightest(to, next, run);
     boolean hasNullBound = first.isEmpty() || last.isEmpty();

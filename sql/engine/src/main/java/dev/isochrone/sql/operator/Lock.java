@@ -78,8 +78,10 @@ public record Lock(
     if (!isTarget && table.isMultiMaster()) {
       run.context().transaction().stored().multiMaster().ifPresent(store -> store.admitLock(table));
     }
-    // A locking get tries the keys that the row probably has. With homes by row, a miss proves
-    // nothing, because the row may be in another home. Without a result, the row is read first.
+    // A locking get tries the keys that the row probably has. For each key, `lockUnread` returns an
+    // empty list if it can't decide without reading the row first. Otherwise the list has the row,
+    // or an empty value for no row. With homes by row, such a miss proves nothing, because the row
+    // may be in another home. If no key gives a result, the rows are read first and then locked.
     Iterator<Key> keys =
         lockingGet()
             .map(get ->
@@ -99,7 +101,10 @@ public record Lock(
     return readAndLock(run);
   }
 
-  /** Whether the locking get has no condition besides its key. */
+  /**
+   * Whether the locking get has no condition besides its key. Its filter repeats each equality of
+   * the key, so equal numbers mean that there is no other.
+   */
   public boolean hasOnlyKey() {
     return ((Filter) input).scalars().size()
         == lockingGet().orElseThrow().path().orElseThrow().equalities().size();
@@ -130,6 +135,11 @@ public record Lock(
     return new RowLocker(run.context().transaction(), table);
   }
 
+  /**
+   * Takes the input's rows in batches, and locks each batch with {@code lock}. {@code batch} has
+   * the rows of the input, and {@code found} their parts from the locked table. Returning a batch
+   * overwrites the slots, so the input's last row is loaded again before the input continues.
+   */
   private Cursor readAndLock(Execution run) {
     Cursor rows = isTarget ? readAhead(run) : input.open(run);
     List<ValueSlot> slots = input.outputs();
@@ -156,7 +166,9 @@ public record Lock(
    * Reads and counts the rows before any is locked. If they are too many for an ordinary commit, it
    * lifts the transaction's limits, which may close their table instead of locking rows. For a
    * deletion, or another write in the mode {@code KEY_WRITE}, that includes the tables of their
-   * children.
+   * children. If a table is closed after the statement's snapshot, the statement runs again where
+   * possible, and then sees the newest rows. Nothing is counted if lifting the limits would change
+   * nothing, which {@code rowsLeft} shows by an empty result.
    */
   private Cursor readAhead(Execution run) {
     SqlTransaction transaction = run.context().transaction();
@@ -209,6 +221,8 @@ public record Lock(
           Object[] seen = before.next();
           Optional<@Nullable Object[]> row = newest.next();
           row.ifPresent(values -> run.load(scan.outputs(), values));
+          // An unchanged row has met the conditions in the scan. A changed row must meet them
+          // again.
           return row.isPresent() && (Arrays.equals(row.get(), seen) || run.holds(scalars));
         });
   }

@@ -168,7 +168,10 @@ final class WindowPartition {
   }
 
   /**
-   * The position of one end of a row's frame.
+   * The position of one end of a row's frame. With {@code ROWS}, an offset counts rows. With {@code
+   * GROUPS}, it counts groups, and the end lies at the start of a group. {@code CURRENT ROW} of a
+   * {@code RANGE} frame is treated like that, since it includes all peers. An offset is limited to
+   * the number of rows, so that the sums can't overflow.
    *
    * @param after 0 for the frame's first row, 1 for the position after its last row
    */
@@ -214,6 +217,8 @@ final class WindowPartition {
   private int search(WindowCall.Bound bound, int row, int after) {
     Object limit = evaluate(row, bound.operands().get(1));
     SortKey key = call.order().get(0).with(bound.operands().get(2));
+    // With `after` = 0, this holds for rows that sort before the limit. With 1, it also holds for
+    // equal rows. The result is the first row for which it does not hold.
     IntPredicate isBefore =
         at -> Integer.signum(key.compare(evaluate(at, key.value()), limit)) < after;
     // The search widens from its last result and then bisects, because the rows far from there may

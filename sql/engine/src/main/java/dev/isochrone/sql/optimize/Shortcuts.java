@@ -46,7 +46,10 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   private static final int NODES_MAX = 200;
 
   /**
-   * Adds a shortcut to the sort below a planned limit.
+   * Adds a shortcut to the sort below a planned limit. The limit and the offset must be fixed for
+   * the whole execution. It first tries to read the plan in the sort's order as it is. If that is
+   * not possible, it plans the joins again from another first table, and tries that plan. The
+   * ordinary plan of the shortcut is the original sort in both cases.
    *
    * @param replan plans the limit again, with joins that begin at the table of a column
    */
@@ -68,7 +71,9 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
 
   /**
    * Adds a shortcut to an aggregate without {@code GROUP BY}, if all its calls are {@code min} or
-   * {@code max}, and each has an index.
+   * {@code max}, and each has an index. Each call gets an ordered plan of its own, whose first row
+   * has the result. An aggregate that is only one phase of several reads or gives partial states,
+   * and gets no shortcut.
    */
   Node of(Aggregate aggregate, Function<ValueSlot, Optional<Node>> replan) {
     if (!aggregate.keys().isEmpty()
@@ -98,7 +103,11 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
         && each.filter().equals(Scalar.Constant.TRUE);
   }
 
-  /** Whether a plan may read many rows, and can run twice without an effect. */
+  /**
+   * Whether a plan may read many rows, and can run twice without an effect. Its first scan must not
+   * look up whole keys of a unique index, since that reads few rows anyway. The plan must be small
+   * enough to be doubled, take no locks, and call no volatile function.
+   */
   private static boolean mayGain(Node plan) {
     return Scans.first(plan)
             .filter(scan ->
@@ -125,7 +134,17 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
 
   /**
    * A column of the first sort key, at whose table the joins could begin instead. Empty if the plan
-   * begins with that table already, or if only the join confines that table to some homes.
+   * begins with that table already, or if only the join confines that table to some homes. As the
+   * first table it would lose that confinement, and ask all homes.
+   *
+   * <p>So the table qualifies in any of these cases:
+   * <ul>
+   * <li>Some scan of the plan asks all homes of a table with homes by row anyway.
+   * <li>The scan's own conditions, or the rest of the statement, name its homes.
+   * <li>The table is global, and all scans of tables with homes by row know their homes from the
+   * statement.
+   * <li>The scan is not confined, and so has nothing to lose.
+   * </ul>
    */
   private static Optional<ValueSlot> joinedColumn(Sort sort) {
     Optional<ValueSlot> column = Scalars.slots(sort.keys().get(0).value()).stream().findFirst();
@@ -184,6 +203,11 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
    * A copy of a plan that returns its rows ordered by at least the first key. Empty if no index
    * gives that order, or a join would first have to build a hash table.
    *
+   * <p>The method descends to the scan that determines the order. Below a projection, it replaces
+   * the keys by the expressions that compute them, unless these grow too large. A join keeps the
+   * order of its left side. But the left side of an inner join may be a gate, which gives at most
+   * one row, and then the right side determines the order.
+   *
    * @param skipsNulls whether it drops the rows in which that key is null
    */
   private Optional<Node> ordered(Node node, List<SortKey> keys, boolean skipsNulls) {
@@ -204,6 +228,9 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
       return scan(lookup.scan(), lookup.conditions(), keys, skipsNulls)
           .filter(any -> isWorthARequest(estimates.rows(lookup), lookup.scan()));
     }
+    // Collect the conditions down to a scan. A probe without keys reads its input once, and gives
+    // all those rows to each outer row. The ordered read makes a request for each outer row
+    // instead, so it replaces a probe only if that is worth the requests.
     List<Scalar> conditions = new ArrayList<>();
     Node bottom = node;
     while (bottom instanceof Filter || (bottom instanceof Probe probe && probe.keys().isEmpty())) {
@@ -214,6 +241,9 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
       return scan(scan, conditions, keys, skipsNulls)
           .filter(any -> !hashes(node) || isWorthARequest(estimates.rows(scan), scan));
     }
+    // A filter over something other than a scan stays, unless it has an equality with the outer
+    // row. No index below it would seek by that equality, so each outer row would pass the same
+    // rows.
     return (node instanceof Filter filter
             && JoinConditions.of(filter.scalars(), filter.outputs()).keys().isEmpty())
         ? ordered(filter.input(), keys, skipsNulls).map(filter::withInput)
@@ -241,6 +271,10 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
    * An ordered read of a table, with its filter. If the scan runs for each outer row, the index
    * must seek by that row, and use all equalities of the join. Otherwise it would pass the same
    * rows again and again.
+   *
+   * <p>The two filters test this. First, either the conditions read only the scan's own slots, so
+   * there is no outer row, or the index's values are not fixed for the whole execution. Second, the
+   * read uses each value of the outer row that an equality compares with.
    */
   private Optional<Node> scan(
       TableScan scan, List<Scalar> conditions, List<SortKey> keys, boolean skipsNulls) {

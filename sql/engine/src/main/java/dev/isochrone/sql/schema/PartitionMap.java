@@ -48,6 +48,8 @@ public final class PartitionMap {
     this.byValue = new TreeMap<>(Comparators.emptiesFirst(type::compare));
     for (Table partition : parent.partitions()) {
       List<@Nullable Object> values = partition.bound();
+      // A list is found by each of its values, a range by its lower end, and a hash bound not at
+      // all.
       values.stream()
           .limit(
               switch (strategy) {
@@ -173,7 +175,13 @@ public final class PartitionMap {
     return lower == null || upper == null || type.compare(lower, upper) < 0;
   }
 
-  /** At least the partitions with a key between two values. Null is an open end. */
+  /**
+   * At least the partitions with a key between two values. Null is an open end.
+   *
+   * <p>It takes the partitions with a listed value or a lower end in that span. For ranges it adds
+   * the partition that contains {@code lower}, which may begin earlier. The default partition is
+   * added for lists always, and for ranges unless they cover the whole span.
+   */
   public Set<Table> between(@Nullable Object lower, @Nullable Object upper, boolean includesUpper) {
     if (strategy == Strategy.HASH) {
       return Set.copyOf(ordered);
@@ -202,6 +210,8 @@ public final class PartitionMap {
     Table next = (first != null && endsAfter(first.getValue(), lower)) ? first.getValue() : null;
     while (next != null) {
       Object end = next.bound().get(1);
+      // A range excludes its end. So `upper` must be below the end, or may equal it if `upper` is
+      // excluded too. Otherwise the next range must begin exactly at this end.
       if (end == null || (upper != null && type.compare(upper, end) < (includesUpper ? 0 : 1))) {
         return true;
       }

@@ -188,7 +188,7 @@ final class TransactionBlocks {
   /** Announces that the statement may use tables. */
   void onQuery(boolean isWrite, boolean isOneRead) {
     // Open cursors read their remaining rows first, if this statement writes or takes a new
-    // snapshot.
+    // snapshot. Each statement takes one with READ COMMITTED, and with eventual reads.
     if (isWrite || isReadCommitted() || level(isWrite).equals(ReadLevel.EVENTUAL)) {
       portals.drain(
           context.memory()); // They must see neither this statement's writes nor its snapshot.
@@ -271,8 +271,9 @@ final class TransactionBlocks {
       settings.freeze(STORE_SETTINGS);
       repeatSavepoints(open);
       store = open;
-      // All statements of a read-only transaction share one snapshot here, so it must suit every
-      // table.
+      // A read-only transaction of several statements, unless it is READ COMMITTED, has one
+      // snapshot for all of them. The tables of its later statements are not known yet, so the
+      // snapshot is pinned at a moment that suits every table.
       if (!isAlone && !isReadCommitted() && isReadOnly()) {
         open.snapshot().pinAll(settings.reach().isLocal());
       }
@@ -303,6 +304,12 @@ final class TransactionBlocks {
     }
   }
 
+  /**
+   * The options of the store's transaction. The read level is that of {@code AS OF SYSTEM TIME},
+   * else the tables' default, else the session's. The last three flags say that the transaction has
+   * a single statement, that it only gets rows once and so needs no snapshot, and that it is a
+   * read-only transaction of {@code pg_dump}.
+   */
   private StoreTransaction.Options options() {
     return new StoreTransaction.Options(
         isReadCommitted(),
@@ -320,7 +327,8 @@ final class TransactionBlocks {
 
   /**
    * Whether the next statement reads strongly, even if it turns out to be alone in its request, and
-   * so may use a weaker level.
+   * so may use a weaker level. A lone statement counts as a writer only if it writes. Inside a
+   * block no statement is alone, so each counts as a writer, unless the transaction is read-only.
    */
   boolean surelyReadsPresent(boolean isWrite) {
     boolean mayWrite = !isReadOnly() && (isWrite || state() == State.BLOCK);
@@ -456,6 +464,9 @@ final class TransactionBlocks {
   void commit() {
     state = State.IMPLICIT;
     portals.keepHeld();
+    // Fail if a table or advisory lock may have been lost, so that another owner may have got it.
+    // This is skipped if another node has run the statement, because it has committed there
+    // already.
     if (!context.hasRunElsewhere()) {
       context.store().locks().checkHeld();
     }
@@ -536,7 +547,11 @@ final class TransactionBlocks {
     }
   }
 
-  /** Frees the locks and tables of a statement that has failed. */
+  /**
+   * Frees the locks and tables of a statement that has failed, by rolling the store back to the
+   * last savepoint. If the store's transaction has ended already, or that fails, all of it is
+   * rolled back. A later {@code ROLLBACK TO} then reports that the savepoints are gone.
+   */
   private void abortToLastSavepoint(SqlTransaction open) {
     try {
       if (open.isOpen()) {
@@ -560,6 +575,7 @@ final class TransactionBlocks {
       // A rollback must not free the locks of rows that a cursor has yet to return.
       portals.drainLocking();
     }
+    // A savepoint with the same settings as the one before is not charged for them again.
     boolean sharesSettings =
         !savepoints.isEmpty() && lastSavepoint().settings().equals(settings.snapshot());
     long bytes = SAVEPOINT_BYTES + (sharesSettings ? 0 : settings.bytes());
@@ -636,6 +652,10 @@ final class TransactionBlocks {
     }
   }
 
+  /**
+   * Refuses a statement outside a block. A statement always runs in some transaction, so {@code
+   * IMPLICIT} is the only state outside a block that it can meet.
+   */
   private void checkInBlock(String what) {
     if (state == State.IMPLICIT) {
       throw outsideBlock(what);

@@ -262,7 +262,8 @@ public final class SqlTransaction implements AutoCloseable {
   /**
    * Locks the keys of new rows and of their parents in one request, which saves the statement later
    * requests. It does nothing unless all tables have their rows and definitions in the store, and
-   * are far from the transaction's limits.
+   * are far from the transaction's limits. A bounded transaction needs no such check, because it
+   * always uses the store and never lifts its limits.
    */
   public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
     long count =
@@ -329,12 +330,16 @@ public final class SqlTransaction implements AutoCloseable {
     return !isCommitting && (holdsRows || statement.isWriting());
   }
 
-  /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
+  /**
+   * Keeps others from writing a table. The snapshots of later statements have all its rows.
+   *
+   * <p>If the table is closed only now, the present snapshot may be older than the closing. A
+   * serializable transaction then validates its reads, which moves its snapshot to the present.
+   * With READ COMMITTED, the running statement only notes that its snapshot is older.
+   */
   public void closeTable(Table table) {
     if (!workspace.close(table)) {
-      // If the table was closed only now, the snapshot may be older than the closing. Validating
-      // moves a serializable snapshot to the present; with READ COMMITTED the statement only notes
-      // the fact.
+      // The table was closed before.
       return;
     } else if (isValidated()) {
       stored.validate();
@@ -360,8 +365,12 @@ public final class SqlTransaction implements AutoCloseable {
 
   /**
    * Whether stored locks can lift the limits, instead of closing these tables. They can't protect a
-   * validated scan, which needs a closed table. Closing is also faster, so it is preferred if no
-   * writer minds: if the transaction keeps writers out anyway, or all the tables are empty.
+   * validated scan, which needs a closed table. So the transaction must not be validated, and must
+   * have read nothing that no lock protects and that must stay as it is ({@code isScanned}). There
+   * must be a table to close, and each must be defined by SQL and allow releasing single locks.
+   *
+   * <p>Closing is also faster, so it is preferred if no writer minds: if the transaction keeps
+   * writers out anyway, or all the tables are empty.
    */
   private boolean canStoreLocks(List<Table> wanted) {
     return store.isOn(FormatFeature.STORED_LOCKS)
@@ -394,7 +403,9 @@ public final class SqlTransaction implements AutoCloseable {
         closable(specs).stream()
             .filter(table -> store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table))
             .toList();
-    // The holders of the tables' locks may be waiting for rows that this statement has locked.
+    // The holders of the tables' locks may be waiting for rows that this statement has locked, and
+    // waiting for them would be a deadlock. So a statement that can be repeated does not wait. It
+    // gives up this attempt with its row locks, and the tables are closed before the next one.
     if (!workspace.lock(wanted, !specs.stream().allMatch(statement::canRepeat))) {
       throw statement.repeatAfterClosing(specs);
     }
@@ -411,7 +422,9 @@ public final class SqlTransaction implements AutoCloseable {
   /**
    * Whether the commit can replace a table instead of patching it. The table must have no rows but
    * those of this transaction, and the running statement must not be hiding its writes. A second
-   * transaction looks for committed rows.
+   * transaction looks for committed rows, in the table and its indexes, except where this
+   * transaction has deleted them all. A table in several residency domains never qualifies, because
+   * this node can't see all its rows.
    */
   private boolean isReplaceable(Table table) {
     if (statement.hidesWrites() || Border.divides(table.spec())) {
@@ -436,6 +449,8 @@ public final class SqlTransaction implements AutoCloseable {
     homed.forEach(table -> checks.checkNoneFor(table, "TRUNCATE"));
     List<UsedTable> parts =
         homed.stream().flatMap(table -> table.specs().stream()).map(this::table).toList();
+    // Delete row by row if the store's transaction can do that for all tables and indexes, and they
+    // have few rows together. The first scan only counts, and stops after the limit.
     if (parts.stream().allMatch(SqlTransaction::canDeleteInStore)
         && Iterators.advance(keysOf(parts, Guard.NONE), TRUNCATED_ROWS_MAX + 1)
             <= TRUNCATED_ROWS_MAX) {
@@ -534,6 +549,8 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   private void commitRows(Runnable checkTimeout) {
+    // Notifications become rows of their queue table. A staged commit closes the tables that are
+    // marked as validated.
     workspace.channels().flush(stored).ifPresent(queue -> table(queue).use.isValidated = true);
     unsent.commitAfter(
         reach.get().allowsPartialCommit(),

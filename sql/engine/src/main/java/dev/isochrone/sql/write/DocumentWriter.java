@@ -111,6 +111,8 @@ public final class DocumentWriter {
     if (!firing.before(edit.before(), edit.after())) {
       return List.of();
     } else if (edit.after() != null) {
+      // A BEFORE trigger changes the new row in place. `given` is the row from before the triggers,
+      // so this edit has exactly their changes.
       if (new RowEdit(given, edit.after()).affects(table.primary().columns())) {
         throw SqlException.notSupported("a trigger that changes the key of a put");
       }
@@ -137,8 +139,9 @@ public final class DocumentWriter {
     List<Key> replicas = HomeKeys.replicas(table, keys);
     List<Optional<Document>> stored =
         context.transaction().table(table.spec()).get(keys, Guard.LOCK);
-    // Falls back to single puts if a row appears twice, because a batch can edit each row only
-    // once; if triggers or functions use tables; or if large values might not fit the heap.
+    // Falls back to single puts in three cases. A row appears twice, as two replicas of one global
+    // row do, and a batch can edit each row only once. Or triggers or functions use tables. Or a
+    // stored row has large values, which might not fit the heap for all rows at once.
     if (Set.copyOf(replicas).size() < replicas.size()
         || Triggers.runsStatements(context, table)
         || stored.stream()
@@ -175,8 +178,10 @@ public final class DocumentWriter {
   }
 
   /**
-   * Checks a row against the table's rules, and that its columns encode to the given key again.
-   * Returns the row.
+   * Checks a row against the table's rules, and that its columns encode to the given key again. The
+   * key differs if a column's type has trimmed or rounded the given value, and the row would then
+   * be stored under another key than the caller's. A hidden last component of the key has no
+   * column, and is taken from the given key. Returns the row.
    */
   @CanIgnoreReturnValue
   private @Nullable Object[] check(Table table, Key key, @Nullable Object[] row) {
@@ -205,6 +210,7 @@ public final class DocumentWriter {
     Optional<List<RowEdit>> edits =
         lockForDeletion(table, key).map(row -> fire(table, key, new RowEdit(row, null)));
     edits.ifPresent(one -> writer.apply(table, one));
+    // `edits` is absent if there is no such row, and an empty list if a trigger has kept the row.
     return edits.filter(List::isEmpty).isEmpty();
   }
 
@@ -303,7 +309,9 @@ public final class DocumentWriter {
 
   /**
    * Converts a document into a row of SQL: checks its fields and their types, and gives absent
-   * columns their defaults.
+   * columns their defaults. Key columns come from the key, and never get a default. A given float
+   * is cast to its column's type. Any other value is printed and parsed again, because decoding a
+   * stored value does not check it as SQL's input does.
    */
   private @Nullable Object[] toRow(Table table, Key key, Document given) {
     Optional<Refusal> invalid = DeclaredColumns.validate(view(table).table(), given);
@@ -356,6 +364,10 @@ public final class DocumentWriter {
     return Casts.find(from, to, Casts.Use.ASSIGNMENT).orElseThrow().apply(value, context);
   }
 
+  /**
+   * Refuses a field that no column has, and a key component or field whose kind of value does not
+   * fit its column's type. Fields that are not plain, such as those read as JSON, are not checked.
+   */
   private static void checkFields(Table table, Key key, Document document) {
     List<String> keyFields = table.spec().key().stream().map(KeyColumn::name).toList();
     Set<String> unknown = new TreeSet<>(document.fields().keySet());

@@ -100,7 +100,12 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     return context.store().isOn(FormatFeature.LOCALITIES) ? sequence.definition().lead() : 0;
   }
 
-  /** Reserves a block, or several for many values. Returns the values of this stripe among them. */
+  /**
+   * Reserves a block, or several for many values. Returns the values of this stripe among them. The
+   * counter steps through the values of all stripes, so {@code wanted} values take about that many
+   * steps for each stripe. More than a block is reserved only up to one lead. The result can be
+   * empty, and the caller then reserves again.
+   */
   List<Long> reserve(int wanted) {
     SequenceDefinition definition = sequence.definition();
     long steps =
@@ -135,8 +140,11 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /**
-   * Refuses a block that goes backwards under uncommitted settings of the sequence. A rollback
-   * would leave the counter there.
+   * Refuses a block that goes backwards under uncommitted settings of the sequence. The counter's
+   * own transaction commits at once, so a rollback of the settings would leave the counter there,
+   * and the sequence would repeat values. That concerns a sequence that this transaction has
+   * altered, that existed before, and whose committed settings don't cycle. Those settings also
+   * decide which direction is backwards.
    */
   private void checkForward(long from, long to) {
     PrivateSchema edits = context.workspace().definitions();
@@ -160,6 +168,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
    */
   ValuePool.Drawn draw(int count, long pool, List<Long> offer) {
     Restart restart = sequence.definition().restart();
+    // The epoch changes with each RESTART or setval, which tells the pool that its values are
+    // outdated.
     long epoch =
         Hashing.murmur3_128()
             .newHasher()
@@ -205,7 +215,9 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
 
   /**
    * Decodes the row. If the definition's position is further in the same generation, that wins: an
-   * undrop records its jump only in the definition.
+   * undrop records its jump only in the definition. This applies only to a sequence with a lead,
+   * and to a position whose value is used up ({@code isCalled}), as the row's value is. A row that
+   * lacks the other fields gets their initial values.
    */
   private State decode(Document row) {
     Restart floor = sequence.definition().restart();
@@ -232,7 +244,12 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     return new Restart(position.generation(), to, /* isCalled= */ true);
   }
 
-  /** Counts the steps of a block, after a checkpoint if one is due. The row must be locked. */
+  /**
+   * Counts the steps of a block, after a checkpoint if one is due. The row must be locked. A
+   * checkpoint is due if the block would take the counter more than one lead past the last one. It
+   * first waits until the possible heirs have the previous checkpoint, if there is one, and the
+   * block's steps then count from the new checkpoint.
+   */
   private State spend(SqlTransaction transaction, State state, long steps) {
     if (lead() == 0) {
       return state;
@@ -248,8 +265,9 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
         throw unconfirmed("The sequence is too far ahead of a possible heir of " + home + ".");
       }
     }
-    // The checkpoint's time comes from a new snapshot. Unlike this node's clock, that is never
-    // older than the row.
+    // The checkpoint's time comes from a new snapshot, which gets its time by this read. Unlike
+    // this node's clock, that time is never older than the row. So an heir that has all writes up
+    // to the checkpoint has the row as it is now.
     transaction.statement().renew();
     var _ = transaction.table(sequence.spec()).get(List.of(key()), Guard.NONE);
     return new State(

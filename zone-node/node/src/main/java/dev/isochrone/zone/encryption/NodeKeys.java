@@ -114,6 +114,8 @@ public final class NodeKeys implements AutoCloseable {
         changed.countDown();
       }
     });
+    // The saved directory may be outdated, and name a wrapping key that was replaced meanwhile. So
+    // after a failure, wait briefly for other keys, and try once more.
     try {
       keys.load();
     } catch (IOException e) {
@@ -210,6 +212,11 @@ public final class NodeKeys implements AutoCloseable {
         cause);
   }
 
+  /**
+   * Unwraps the newest keys, checks that the disk was encrypted with them, and adds them to the
+   * keyring. The primary key only ever moves to a higher number. It is noted on the disk before
+   * anything is encrypted with it.
+   */
   private void load() throws IOException {
     Optional<RegionKeys> keys = source.get();
     SortedMap<Integer, DataKey> unwrapped = unwrap(keys);
@@ -227,8 +234,9 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Unwraps all keys, also those that the node already has. This detects a wrapping key that was
-   * replaced under the same name. Otherwise a new data key would be accepted, and neither the old
-   * nor the new wrapping key could unwrap the whole set.
+   * replaced under the same name. The node would otherwise accept a new data key that the new
+   * wrapping key has wrapped, while the older data keys still need the old wrapping key. At the
+   * next start, neither of the two could unwrap the whole set.
    */
   private SortedMap<Integer, DataKey> unwrap(Optional<RegionKeys> keys) throws IOException {
     SortedMap<Integer, DataKey> unwrapped = new TreeMap<>();
@@ -303,6 +311,7 @@ public final class NodeKeys implements AutoCloseable {
 
   private void refreshSoon() {
     try {
+      // While loading fails, leave the attempts to the rounds.
       if (problem.isEmpty()) { // Otherwise calls of a slow service would queue up.
         thread.execute(this::refresh);
       }
@@ -357,8 +366,9 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Tries to unwrap these keys, keeps none of them, and returns the node's state with any failure
-   * as its problem. The state leaves out a failure to unwrap the present keys, because otherwise a
-   * lost wrapping key could never be replaced.
+   * as its problem. The state leaves out {@code checkFailure}, a failure to unwrap the loaded keys.
+   * That failure lasts as long as the old wrapping key is lost, and would keep the trial of its
+   * replacement from ever succeeding.
    */
   public CompletableFuture<KeyState> tryOut(RegionKeys keys) {
     return CompletableFuture.supplyAsync(() -> state(failureToUnwrap(Optional.of(keys))), thread);

@@ -72,6 +72,9 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
   Slice read(PartitionReplica leader, TableSpec table, StoredKeyRange range)
       throws FormatException, RefusedException {
     Directory directory = gateway.directory();
+    // Do nothing if the directory has another state of the table, if residency keeps the table from
+    // this region, if the leader takes no writes yet, or if it is the child of a split that has not
+    // copied all its rows.
     if (!directory.table(table.id()).equals(Optional.of(table))
         || !directory.mayHold(table, gateway.localRegion())
         || !leader.isReadyForWrites()
@@ -91,6 +94,7 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
       BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);
       while (rows.hasNext() && deletions.size() < DELETIONS_MAX) {
         KeyedRow row = rows.next();
+        // Skip tombstones, and rows in slots that the partition does not own, as after a split.
         if (!RecordCodec.isTombstone(row.row().record())
             && identity.contains(row.key())
             && (row.key().isChunk()
@@ -106,7 +110,8 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
   /**
    * Whether a chunk of a large value belongs to no row any more. Chunks don't expire by their own
    * time, because a chunk may be older than its row. A chunk is left over once a later version of
-   * the row, or its tombstone, does not refer to it.
+   * the row, or its tombstone, does not refer to it. A chunk stays if the store has no version of
+   * its row, or only an older one, because the version that refers to it may still arrive.
    */
   private boolean isLeftOver(TableSpec table, KeyedRow chunk, StoreSnapshot snapshot)
       throws FormatException, RefusedException {
@@ -177,12 +182,14 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock, IntSupp
     Optional<RowPlace> place =
         Placement.place(directory, table, KeyTuple.decode(row.key().tuple()), region).toOptional();
     Optional<RegionEntry> local = directory.region(region);
+    // A multi-master row is placed with this region as its home, so it passes this check.
     if (place.isEmpty() || local.isEmpty() || !place.get().home().region().equals(region)) {
       return Optional.empty();
     }
     LocatedRow located =
         new LocatedRow(
             directory, table, place.get(), local.get().layout().owner(place.get().slot()));
+    // The region that wrote the newest version; empty if it is gone, or may not hold the table.
     Optional<RegionEntry> writer =
         directory
             .origin(row.row().version().stamp().origin())

@@ -70,6 +70,9 @@ final class FeedTokens {
     Directory directory = rows.directory();
     // The regions whose failover or loss is known to have taken nothing from the consumer. For a
     // failover, the heir's replicas have checked that while they read the changes for this page.
+    // The loss of any other region is checked here, if the page covers that region. Its changes
+    // have survived up to the later of two times: the frontier that the partitions report for it,
+    // and the time up to which all other regions have its versions.
     Set<Origin> checked = new HashSet<>();
     for (Region failed : rows.homeVersions().failovers().keySet()) { // By the heir's replicas.
       directory.region(failed).map(RegionEntry::origin).ifPresent(checked::add);
@@ -89,7 +92,10 @@ final class FeedTokens {
 
   /**
    * Refuses if the consumer may have read changes of a lost region after {@code keptUpTo}, the time
-   * up to which its changes have survived.
+   * up to which its changes have survived. It has read none if the token has no position for the
+   * region, or lists the region as safe. Otherwise it has read no change after its position in that
+   * region, and none after {@code lastChange}, the time of its latest change from any region. So
+   * the earlier of those two times counts.
    */
   private static void requireKept(FeedToken token, Departure loss, HlcTimestamp keptUpTo)
       throws RefusedException {
@@ -118,6 +124,12 @@ final class FeedTokens {
   /**
    * Refuses a token that belongs to another feed, that is newer than this node's directory, or
    * whose set of rows may have changed without a change in the feed.
+   *
+   * <p>A token can have another table id than the named table has now. If the token's table still
+   * exists, the consumer has mixed up tokens. Otherwise that table was dropped or replaced, and its
+   * feed has ended. The set of rows may have changed in two ways since the token's home version.
+   * The feed is limited to a residency domain, and the table's home rule has changed by a
+   * relocation. Or rows have moved in from a home that the feed leaves out.
    */
   private static void check(FeedToken token, FeedRows rows, int scope) throws RefusedException {
     if (token.scope() != scope) {

@@ -124,6 +124,11 @@ public record Feeds(
             here -> here.fold(page -> completedFuture(here), why -> readAtHeir(request, why)));
   }
 
+  /**
+   * Turns to other regions after this region's refusal. {@code NOT_CAUGHT_UP} names the region that
+   * can serve the feed. A late write in this region's history may be no obstacle in the former
+   * heir. Any other refusal stays.
+   */
   private CompletableFuture<Outcome<FeedPage>> readAtHeir(FeedRequest request, Refusal here) {
     if (here.code() == RefusalCode.NOT_CAUGHT_UP) {
       return in(here.region().orElseThrow()).read(request);
@@ -192,6 +197,8 @@ public record Feeds(
           }
           FeedStart next = FeedStart.after(done.value().page.token());
           HlcTimestamp held = done.value().heldUpTo;
+          // Later rounds are quick too if this one has found a newly held change, which is due
+          // soon.
           boolean isQuick = round <= QUICK_ROUNDS || held.isAfter(closeUpTo);
           return CompletableFuture.runAsync(() -> {}, isQuick ? QUICK : SLOW)
               .thenCompose(waited -> read(request, follows, next, held, end, round + 1));
@@ -230,10 +237,13 @@ public record Feeds(
                   /* isAsStored= */ !follows)
               .orThrow();
       // A table is sealed during the last step of a load or staged commit. Other nodes may then
-      // know already that it has taken effect.
+      // know already that it has taken effect. The feed must wait, because a page could otherwise
+      // pass the time of the replacement, and the consumer would miss it.
       if (follows && named.isSealed()) {
         throw FeedRows.SEALED.asException(); // No page may pass the time that a load will get.
       }
+      // A feed that does not follow replacements reads a replaced table only to finish the changes
+      // after its token. If it starts at a moment, it reads the named table.
       Optional<ReplacedTable> replaced =
           ReplacedTable.find(directory, named, start)
               .filter(any -> follows || start instanceof FeedStart.Token);
@@ -245,6 +255,8 @@ public record Feeds(
           ReplacedTable.findNext(
                   directory, named, replacement.map(Replacement::old).orElse(rows).table())
               .filter(any -> follows);
+      // A replacement that has begun goes on only if the feed may still continue from the old table
+      // into the token's table.
       if (replacement.isPresent()) {
         return next.equals(Optional.of(rows.table()))
             ? readReplacement(request, replacement.get(), token)
@@ -295,6 +307,10 @@ public record Feeds(
         .thenApply(read -> read.map(page -> new Round(page, HlcTimestamp.MIN, /* isLast= */ true)));
   }
 
+  /**
+   * Ends a round in a replaced table whose feed does not continue. The page's time does not pass
+   * the end of that table, and the page after its last change is refused.
+   */
   private static Outcome<Round> limit(Round read, ReplacedTable table) {
     return table.limit(read.page).map(page -> new Round(page, read.heldUpTo));
   }
@@ -373,13 +389,17 @@ public record Feeds(
 
   /**
    * Chooses between a replica's refusal and the outcome from the remaining replicas. A part or a
-   * loss wins, and otherwise a refusal that is not permanent.
+   * loss wins. Otherwise the first refusal stays, unless it is permanent ({@code NEVER}), as when
+   * that replica's history is gone. So the result is permanent only if all refusals are.
    */
   private static Outcome<FeedPart> better(
       Outcome.Refused<FeedPart> first, Outcome<FeedPart> other) {
     return isFinal(other) || first.refusal().kind() == RefusalKind.NEVER ? other : first;
   }
 
+  /**
+   * Whether no other replica need be asked: the answer is a part, or says that changes were lost.
+   */
   private static boolean isFinal(Outcome<FeedPart> answer) {
     return answer.fold(part -> true, ReplicaFeed::isLoss);
   }
@@ -429,6 +449,7 @@ public record Feeds(
           rows.isMultiMaster() ? change.position().time() : patches.timeOf(token, change);
       open(change, time, rows).ifPresent(changes::add);
     }
+    // A moment that a failover's cut hides can show parts of transactions, so it is not resolved.
     boolean isResolved =
         order == FeedOrder.TRANSACTION
             && merged.isExact()
@@ -491,6 +512,7 @@ public record Feeds(
    */
   private static boolean deletesNothing(StoredChange change) throws FormatException {
     Bytes after = change.after().record();
+    // `RE_HOME` is the cause of an heir's deletion.
     return RecordCodec.isTombstone(after)
         && change.before().stream().allMatch(row -> RecordCodec.isTombstone(row.record()))
         && RecordCodec.decode(change.key(), after).cause().cause() != Cause.RE_HOME;

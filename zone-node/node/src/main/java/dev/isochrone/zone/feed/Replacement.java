@@ -87,6 +87,8 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
   FeedPart read(StoreSnapshot snapshot, RowHistory history, ChangePage.Limit limit)
       throws RefusedException {
     Slot last = lastSlot();
+    // The old table is read with its last rows. The successor is read as of the replacement,
+    // because its later writes follow as ordinary changes of the feed.
     RowCursor before = cursor(old, new RowCursor.Source(snapshot, history, HlcTimestamp.MAX), last);
     RowCursor after = cursor(successor, new RowCursor.Source(snapshot, history, time()), last);
     List<StoredChange> rows = new ArrayList<>();
@@ -97,6 +99,8 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
       List<StoredChange> found = rowsOf(least);
       changes += found.isEmpty() ? 0 : 1;
       bytes += found.stream().mapToLong(StoredChange::bytes).sum();
+      // End before this key if it exceeds a limit. The first change may exceed the limit of bytes,
+      // so that a large row does not stop the feed.
       if (keys == KEYS_MAX
           || changes > limit.changesMax()
           || (changes > 1 && bytes > limit.bytesMax())) {
@@ -106,6 +110,7 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
       rows.addAll(found);
       least.forEach(RowCursor::advance);
     }
+    // These slots are done. The next page begins at the next slot, unless this was the feed's last.
     return last.number() == successor.slots().last()
         ? new FeedPart(rows, new TreeMap<>())
         : endingBefore(new Slot(last.number() + 1), Bytes.EMPTY, rows);
@@ -161,7 +166,13 @@ record Replacement(FeedRows old, FeedRows successor, ReplacedRow from) {
 
   /**
    * Makes a page of the rows that {@link #read} has found, by pairing the old and the new row of
-   * each key. An old row without a new row becomes a deletion.
+   * each key. An old row without a new row becomes a deletion: each old row is first entered as a
+   * deletion, and a new row of the same key then replaces that entry. No version was stored for
+   * such a deletion, so it gets one with the time of the replacement.
+   *
+   * <p>Only the last page reports that the feed has passed that time, and can complete a
+   * transaction. Earlier pages report the moment just before it, because more changes with that
+   * time follow.
    */
   FeedPage toPage(FeedPart part, FeedToken token, LocalNode node)
       throws FormatException, RefusedException {

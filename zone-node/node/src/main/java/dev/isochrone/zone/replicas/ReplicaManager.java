@@ -237,6 +237,10 @@ public final class ReplicaManager implements LocalReplicas {
       throw new IOException("the former replicas with log " + log + " are still being read");
     }
     try {
+      // Finish deletions that were noted on disk but not completed: first that of the whole log,
+      // and then those of abandoned replicas. Such a replica lacks the entries with which its new
+      // log was founded, so it joins with an empty log, and votes only for a member that has
+      // entries.
       if (context.ratis().isDeleting(logs.subject(log).group())) {
         delete(log);
       }
@@ -258,7 +262,8 @@ public final class ReplicaManager implements LocalReplicas {
 
   /**
    * Adds the children of new splits to a running log. A child is not opened while its parent's
-   * store is still being converted to runs, and the split waits for the child.
+   * store is still being converted to runs, and the split waits for the child. A later call opens
+   * it. A child whose parent is not open on this node does not wait.
    *
    * @return false if the log must be closed and opened again instead
    */
@@ -306,7 +311,10 @@ public final class ReplicaManager implements LocalReplicas {
 
   /**
    * Gives up partitions that left their log while this node was away. They begin anew with their
-   * next log, and fetch their states from the others.
+   * next log, which has the id of the first of them, and fetch their states from the others. The
+   * position that each had applied is noted, because the controllers still expect this disk to have
+   * reached it. The call gives up nothing unless all these partitions are open and their log can be
+   * closed.
    */
   void abandon(int log, NavigableSet<Integer> partitions) throws IOException {
     Map<Integer, LogPosition> reached = new HashMap<>();
@@ -366,6 +374,7 @@ public final class ReplicaManager implements LocalReplicas {
     limits.onOpened(planned(), store);
     StateArrival arrival =
         new StateArrival(replicaDirectory, context.replicaContext().keys(), context.ticker());
+    // The replica creates its links through a callback. The array carries them out of that lambda.
     PartitionLinks[] links = new PartitionLinks[1];
     try {
       PartitionReplica replica =
@@ -484,7 +493,9 @@ public final class ReplicaManager implements LocalReplicas {
   /**
    * Whether the log is so large that purging must be failing. A healthy log has up to twice the
    * bytes between two checkpoints. The limit is four times that interval, to allow for slow
-   * checkpoints.
+   * checkpoints. So {@code excess} is a quarter of the log's size, without the entries that it may
+   * keep unpurged. The interval depends on the store's size, but is at least the configured {@code
+   * every}.
    */
   private boolean isLogTooLarge(OpenReplica open, Map<GroupId, Long> logSizes) {
     long unpurgedMax = UNPURGED_ENTRIES_MAX * context.config().group().entryBytesMax();
@@ -687,8 +698,8 @@ public final class ReplicaManager implements LocalReplicas {
         // a follower the key, but a leader without it must make way.
         .filter(open ->
             !lacksKey || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
-        // Leave out members that have left their group or are leaving it. The other members stop
-        // them, which is no fault.
+        // Leave out members that have left their group (`dismissed`) or are leaving it (the nodes
+        // that shall store the log lack this one). The other members stop them, which is no fault.
         .filter(open -> !dismissed.contains(open.getKey()))
         .filter(open ->
             region
@@ -706,6 +717,12 @@ public final class ReplicaManager implements LocalReplicas {
         () -> replica.group().resign());
   }
 
+  /**
+   * Samples the progress of a log for the watchdog, over all partitions that share it. The log
+   * serves if all of them lead, and has work if any has proposals in flight. It counts as flushing
+   * if apply may be waiting for a flush that is not overdue yet. The last figure grows while apply
+   * advances within one long entry.
+   */
   private ProgressSample sampleLog(PartitionReplica first) {
     List<OpenReplica> sharing =
         openReplicas.values().stream()
@@ -721,7 +738,10 @@ public final class ReplicaManager implements LocalReplicas {
         sharing.stream().mapToLong(open -> open.replica().store().slotSum().awaitedSteps()).sum());
   }
 
-  /** Apply waits for a flush if the memtables are full, and in a fork. */
+  /**
+   * Apply waits for a flush if the memtables are full. It also waits for a pending flush in a fork,
+   * which shows as a split that is transferring slots.
+   */
   private static boolean mayAwaitFlush(PartitionReplica replica) {
     return replica.store().isFull()
         || (replica.store().isFlushPending()

@@ -57,6 +57,8 @@ public final class ReplicaStores {
     this.context = context;
     this.windows = new TableWindows(context.directory(), context::formatLevel);
     this.historyIndexes = new IndexCache(context.config().memory().historyIndexBytes());
+    // The budget gets the room until the disk is full, and the room until clients' writes are at
+    // risk.
     this.budget =
         new MaintenanceBudget(
             context.physicalClock(),
@@ -67,7 +69,8 @@ public final class ReplicaStores {
 
   /**
    * Opens the replica's store. If the previous run was interrupted while it installed a fetched
-   * state, the installation is completed first.
+   * state, the installation is completed first. A saved state counts as not installed while it is
+   * later than the store's last checkpoint.
    */
   PartitionStore open(int partition, Path replicaDirectory) throws IOException {
     PartitionStore store = openStore(partition, replicaDirectory);
@@ -124,8 +127,9 @@ public final class ReplicaStores {
 
   /**
    * Whether a table is an index whose store may omit the tuple entries, which order rows by key
-   * across slots. That needs an index with its entries in few slots. If its home rule has other
-   * columns than the region column, it can have entries in all slots.
+   * across slots. A reader must then merge the slots, so this needs an index with its entries in
+   * few slots. That holds if its home rule has no column, or only a column that names the region.
+   * With other columns in the rule, it can have entries in all slots.
    */
   private boolean isIndex(int tableId) {
     return FormatFeature.INDEXES_WITHOUT_TUPLES.isOn(context.data().formatLevel())
@@ -146,6 +150,9 @@ public final class ReplicaStores {
   private ReplicaFiles files(Path replicaDirectory) {
     ZoneNodeConfig.EngineConfig engine = context.config().engine();
     MemoryBudget memory = context.config().memory();
+    // Xodus is the embedded database in which a store has its rows until they are converted to
+    // runs. It gets the whole cache only on a node without controllers whose format level allows no
+    // runs. Otherwise it gets a smaller one.
     boolean keepsRowsInXodus = !context.controllers().hasControllers() && !mayHaveRuns();
     long cacheBytes = keepsRowsInXodus ? memory.engineCacheBytes() : memory.xodusCacheBytes();
     return new ReplicaFiles(

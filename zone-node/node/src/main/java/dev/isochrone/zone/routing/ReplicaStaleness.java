@@ -92,7 +92,10 @@ public final class ReplicaStaleness {
         : Stream.concat(Stream.of(home.region()), home.former().keySet().stream()).toList();
   }
 
-  /** The regions that write a multi-master table, before or after its relocation. */
+  /**
+   * The regions that write a multi-master table, before or after its relocation: those that may
+   * hold it now, and during a relocation its other holders, as long as these still get changes.
+   */
   public Collection<Region> writersOf(TableSpec table) {
     Directory current = directory.get();
     return current.regions().keySet().stream()
@@ -158,6 +161,8 @@ public final class ReplicaStaleness {
     if (oldest == null) {
       return FRESH;
     }
+    // The directory no longer names a removed region as a writer, but this replica may still lack
+    // its last changes. MIN, below, means that nothing has arrived from some writer.
     for (Origin former : removedHomes(metadata)) {
       HlcTimestamp upTo = OriginFrontier.of(metadata, former).frontier();
       oldest = upTo.compareTo(oldest) < 0 ? upTo : oldest;
@@ -183,13 +188,17 @@ public final class ReplicaStaleness {
 
   /**
    * Whether the replica may lack rows with which a load or rewrite has published a table. It would
-   * then show only some of the rows, or none, instead of an earlier state. That is possible only in
-   * a region for which the load did not wait.
+   * then show only some of the rows, or none, instead of an earlier state.
+   *
+   * <p>That is possible only in a region for which the load did not wait. A load always waits for
+   * the rows' home. It may skip a region with copies that is failed over, or is barred from
+   * inheriting rows. In such a region, the replica has the rows once it has the changes of each
+   * writer up to the time of the load.
    */
   public boolean lacksLoad(TableSpec table, Home home, PartitionReplica replica) {
     HomeVersions versions = directory.get().overrides().versions();
-    // A region is a home of its multi-master tables, so their loads wait for it unless it is failed
-    // over.
+    // Every region that stores a multi-master table also writes it, so its loads wait for that
+    // region unless it is failed over.
     boolean mayBeSkipped =
         table.placement().locality().isHomed()
             ? !home.region().equals(localRegion) && versions.mayHaveMissedFences(localRegion)
@@ -237,8 +246,10 @@ public final class ReplicaStaleness {
 
   /**
    * Refuses a read on a confirmed leader if the session has seen a move of homes that this node
-   * does not know yet, and the leader lacks writes that the session has seen. One of those could be
-   * a write at the row's next home.
+   * does not know yet, and the leader lacks writes that the session has seen. The session has seen
+   * such a move if its token has a home epoch above the home version of this node's directory. The
+   * row may then have another home already, in any region, and one of the missing writes could be a
+   * write of this row there.
    */
   public Optional<Refusal> checkSession(
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
@@ -273,6 +284,11 @@ public final class ReplicaStaleness {
         && counted.containsAll(writers.apply(replica.metadata()));
   }
 
+  /**
+   * Whether the replica has each writer's changes up to the last time that the session has seen
+   * from that writer. Removed regions count too, until the replica has applied their removal. A
+   * confirmed leader has all writes of its own region.
+   */
   private boolean isCaughtUp(
       Collection<Region> writers,
       PartitionReplica replica,
@@ -306,7 +322,10 @@ public final class ReplicaStaleness {
     return true;
   }
 
-  /** Removed regions whose last changes the replica may lack, because it lags behind its log. */
+  /**
+   * The removed regions whose last changes the replica may lack: the directory says that the
+   * removal is complete, but the replica has not yet applied the log entry that says so.
+   */
   public List<Origin> removedHomes(PartitionMetadata metadata) {
     List<Departure> departures = directory.get().departures();
     return departures.isEmpty()

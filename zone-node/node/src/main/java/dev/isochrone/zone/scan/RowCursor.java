@@ -96,6 +96,9 @@ public final class RowCursor {
     ActiveRule rule = source.snapshot().metadata().parts().rules().get(range.tableId());
     this.isPastOfCopy =
         !time.at().equals(HlcTimestamp.MAX) && rule != null && rule.policy().isPresent();
+    // A range of tombstones may be skipped only if its rows were already deleted at the time of the
+    // read. `earliest` is the time up to which the read sees all versions. Nothing is skipped if
+    // the reader wants tombstones, or if stamps don't tell when this region got the deletions.
     HlcTimestamp skippedUpTo =
         source.showsTombstones() || isPastOfCopy ? HlcTimestamp.MIN : time.earliest();
     SkippingRows rows = source.snapshot().skippingRows(range, direction, skippedUpTo);
@@ -147,6 +150,17 @@ public final class RowCursor {
     return hidden.plus(skipped.get());
   }
 
+  /**
+   * The version of the current key that the read sees, which may be a tombstone. Null if the filter
+   * rejects the key, or the row had no version then.
+   *
+   * <p>A read has two limits. It sees no version after {@code time.at()}, and no version of a patch
+   * that is later than {@code time.patchesAt()}. The earlier limit is {@code time.earliest()}, and
+   * {@code MAX} means no limit. So the newest version is the answer if the read has no limit, or if
+   * that version is within both limits and its stamp can be trusted. Otherwise history gives the
+   * version as of {@code at}. If that version belongs to a hidden patch, history gives the one as
+   * of {@code patchesAt} instead.
+   */
   private @Nullable KeyedRow version() throws RefusedException {
     KeyedRow newest = newest();
     StoredKey key = newest.key();

@@ -117,6 +117,8 @@ public final class ScanManager implements AutoCloseable {
    * {@link #open} serves as it is.
    */
   public Outcome<Optional<ScanParts>> divide(ScanRequest request) {
+    // A scan without an order needs no merge, and a part of a merge is not divided again. `fix`
+    // gives a scan of the past its moment, so that all parts read as of the same one.
     return (request.order().isEmpty() || request.part().isPresent())
         ? Outcome.done(Optional.empty())
         : router
@@ -168,8 +170,12 @@ public final class ScanManager implements AutoCloseable {
 
   /**
    * Waits until the replica may serve the scan, and then opens it on a scan thread. A leader
-   * confirms its leadership, waits for prepared transactions, and checks the region lease. A scan
-   * of the past waits for its moment.
+   * confirms its leadership, waits for prepared transactions, and checks the region lease. A
+   * multi-master table needs no lease. A scan of the past waits for its moment, and any other scan
+   * for nothing.
+   *
+   * <p>The caller has acquired a permit. {@code read} takes it over, and this method releases it if
+   * {@code read} never runs.
    */
   private CompletableFuture<Outcome<Scan>> open(
       LocatedScan scan, ServingReplica serving, Consumer<Refusal> onEnd) {
@@ -268,6 +274,12 @@ public final class ScanManager implements AutoCloseable {
         : router.open(located, next, filters);
   }
 
+  /**
+   * What the scan reads. The node that merges a scan keeps a page of each partition in memory, so a
+   * part gets only its share of the bytes of a page. The last argument tells which rows to skip:
+   * the chunks of large values, unless the request asks for them, and rows of another residency
+   * domain that a relocation has left in the store.
+   */
   private Scan.Params params(LocatedScan located) {
     ScanRequest request = located.request();
     return new Scan.Params(
@@ -332,7 +344,8 @@ public final class ScanManager implements AutoCloseable {
   /**
    * Limits the memory that the snapshots of scans hold on to: a snapshot keeps its memtables in the
    * heap even after they were flushed. Ends the oldest scans with such memtables, until the others
-   * keep at most this much. Returns what they keep. Must be called periodically.
+   * keep at most this much. A memtable that several scans share counts once, for the newest of
+   * them. Returns what they keep. Must be called periodically.
    */
   public long limitMemory(long bytesMax) {
     List<Map.Entry<OpenScan, Scan>> newestFirst = new ArrayList<>(openScans.entrySet());

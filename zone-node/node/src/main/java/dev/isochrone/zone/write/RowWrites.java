@@ -121,6 +121,8 @@ public final class RowWrites {
       }
       located.add(((Outcome.Done<LocatedRow>) row).value());
     }
+    // The condition that the row must exist is only for multi-master tables. Nodes of earlier
+    // releases would ignore it, so it also needs the format feature.
     if (rows.stream().anyMatch(row -> row.condition() == Condition.Present.PRESENT)
         && (located.get(0).isHomed()
             || !FormatFeature.MULTI_MASTER_SQL.isOn(formatLevel.getAsInt()))) {
@@ -164,8 +166,10 @@ public final class RowWrites {
     Region home = row.home().region();
     Optional<PartitionReplica> leader = router.localLeader(row, home);
     // A block is a write whose rows share a partition, but not a partition key. If the check
-    // refuses a block, the client divides it. Only the leader may cause that, because it also
-    // refuses late attempts.
+    // refuses a block, the client writes its rows one by one. Only the leader may cause that: once
+    // the leader refuses the block, it also refuses a delayed earlier attempt, which could
+    // otherwise write the rows a second time. So a node that does not lead, and may not forward,
+    // skips the check and only redirects the client.
     Optional<Refusal> refusal =
         request.isBlock() && header.noForward() && leader.isEmpty()
             ? Optional.empty()

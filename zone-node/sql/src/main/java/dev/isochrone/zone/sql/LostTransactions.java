@@ -147,6 +147,8 @@ public final class LostTransactions {
           context.node().controllers().hasControllers()
               ? "servers of 0.3.0 know no lost transactions; run 'isochrone upgrade finalize'"
               : "a cluster without controllers has no failovers, and so no lost transactions");
+    // The schema must have the same tables as `directory`. They were read one after the other, and
+    // DDL may have come between.
     } else if (!directory.sqlTables().inUseById().values().equals(schema.stored().all())) {
       throw SqlErrors.of(Refusals.OTHER_DIRECTORY);
     }
@@ -216,6 +218,10 @@ public final class LostTransactions {
             .toList());
   }
 
+  /**
+   * The content that a lost version had replaced. If the row has not changed since, the write has
+   * that content. Otherwise only the history can tell, and the result is empty if it no longer can.
+   */
   private static Optional<Content> baseOf(RowReplay.Write write, Optional<LostRecords.Past> past) {
     return write.isChanged()
         ? past.flatMap(LostRecords.Past::base)
@@ -282,7 +288,13 @@ public final class LostTransactions {
 
   /**
    * Settles the open transactions after an id, for about two seconds. It skips and reports those
-   * that can't be settled. Transactions without users' rows, such as a sequence's, are dropped.
+   * that can't be settled. Transactions without users' rows, such as a sequence's, are dropped. The
+   * answer has the id after which the next request continues; empty if all are done.
+   *
+   * <p>A request handles at least one transaction. A refusal that no retry would change skips its
+   * transaction. Any other refusal ends the request. That refusal is thrown if its outcome is
+   * unknown, or if the request has made no progress, because the caller would otherwise repeat it
+   * forever.
    */
   public LostTransaction.Settled settleAll(String after, Settlement how, boolean isPartial) {
     PeekingIterator<Entry> entries = resume("settle", after);
@@ -348,6 +360,8 @@ public final class LostTransactions {
               "the record is of no row that users write; use 'isochrone lost replay'");
         }
         checkNotSettled(row, how);
+        // If this is the only open row, settle the whole group with it. That needs the ids of all
+        // its records, which are missing where residency keeps a key from this region.
         boolean isLast =
             open(group.rows()).equals(row)
                 && group.all().stream().allMatch(it -> it.id().isPresent());
@@ -381,7 +395,13 @@ public final class LostTransactions {
     }
   }
 
-  /** The versions of rows, and the lost chunks of their tables. */
+  /**
+   * Reads the lost versions to replay, by table: those of the rows, and the lost chunks of their
+   * tables. The rows come first, so a chunk is added only if a row of its table is replayed, and is
+   * otherwise ignored. A row can't be replayed if it has no version, because it was erased, or if
+   * its table has no successor. That refuses the replay, unless {@code isPartial} leaves the row
+   * out.
+   */
   private Map<TableSpec, List<RowReplay.Write>> read(
       Group group, List<Entry> rows, boolean isPartial) {
     Stream<Entry> chunks = group.all().stream().filter(it -> it.isChunk() && it.id().isPresent());
@@ -421,6 +441,11 @@ public final class LostTransactions {
     }
   }
 
+  /**
+   * Writes the rows in one new transaction, which is repeated after a conflict or a deadlock. The
+   * refusal {@code COMMITTED_NOT_APPLIED} counts as a success, because the transaction has
+   * committed.
+   */
   private void commit(Map<TableSpec, List<RowReplay.Write>> writes, boolean overwrites) {
     for (int attempt = 1; !writes.isEmpty(); attempt++) {
       TableName any = writes.keySet().iterator().next().undropped().name();
@@ -490,7 +515,13 @@ public final class LostTransactions {
         isOpen ? findDoubt(group) : Optional.empty());
   }
 
-  /** Why the records may not be the whole transaction. */
+  /**
+   * Why the records may not be the whole transaction; empty if nothing suggests that. Further
+   * records may still come while the writing region's failover is open. They will never come if
+   * that region was lost, which is also assumed if the directory knows neither its origin nor a
+   * departure. Records may be gone once the transaction is older than the retention of outboxes or
+   * of conflict records, whichever is shorter.
+   */
   private Optional<String> findDoubt(Group group) {
     Origin origin = group.all().get(0).origin();
     String region = directory.regionName(origin).map(Region::name).orElse("its region");
@@ -541,7 +572,8 @@ public final class LostTransactions {
   }
 
   /**
-   * Whether a cut that kept all writes, and so may have torn transactions, ended after this time.
+   * Whether a cut that kept all writes, and so may have torn transactions, ended after this time or
+   * is still open. Such a cut has the time {@code MAX}, which reverts nothing.
    */
   private static boolean keepsParts(Cut cut, HlcTimestamp time) {
     return cut.at().equals(Optional.of(HlcTimestamp.MAX))
@@ -564,7 +596,11 @@ public final class LostTransactions {
     }
   }
 
-  /** Refuses rows that must not enter this region, and names a region that may have them all. */
+  /**
+   * Refuses rows that must not enter this region, and names a region that may have them all. A
+   * record without an id is such a row. The named region is not failed over, and residency lets it
+   * store the rows of each record's table and home. The caller repeats its request there.
+   */
   private void checkRegion(List<Entry> entries) {
     if (entries.stream().anyMatch(entry -> entry.id().isEmpty())) {
       for (Region other :

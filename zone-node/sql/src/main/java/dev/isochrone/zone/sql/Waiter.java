@@ -153,8 +153,9 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   /**
-   * Whether a repetition may succeed. {@code NOT_HOME} with an endpoint is the exception: the
-   * caller is outside the row's residency domain, and would be refused again.
+   * Whether a repetition may succeed: the refusal says to try later, or elsewhere. {@code NOT_HOME}
+   * with an endpoint is the exception: the caller is outside the row's residency domain, and would
+   * be refused again.
    */
   public static boolean isTransient(Refusal refusal) {
     return refusal.kind() == RefusalKind.LATER

@@ -127,6 +127,8 @@ public final class GossipFeature implements NodeFeature {
           .asException();
     }
     NodeId prober = FieldPath.of("from").node(request.getFrom());
+    // `receive` returns the probe that this node must send on as a helper, and nothing if this node
+    // is the target itself.
     return receive(FieldPath.of("probe").construct(() -> GossipWire.fromProto(request)))
         .map(this::send)
         .orElseGet(() -> completedFuture(true))
@@ -189,7 +191,9 @@ public final class GossipFeature implements NodeFeature {
 
   /**
    * Refutes the suspicion of a node of release 0.2.0 that has just answered. Such a node knows no
-   * gossip, and can't refute it itself.
+   * gossip, and can't refute it itself. So this takes the rumour that the node would be told about
+   * itself, and makes the reply that it would give: not suspected, with a higher incarnation
+   * number.
    */
   private synchronized List<Rumour> refutationFor(NodeId older) {
     return detector.answerTo(older).stream()

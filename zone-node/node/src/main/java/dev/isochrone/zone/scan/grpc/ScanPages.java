@@ -107,6 +107,10 @@ final class ScanPages {
                 : shown.get().show(Outcome.done(page), ScanWire::show).orThrow()));
   }
 
+  /**
+   * Notes how far the scan has come. Returns the page with a session token that also covers the
+   * earlier pages, which other sources may have read.
+   */
   private synchronized ScanPage advance(ScanPage page) throws FormatException {
     ScanPage joined = ScanWire.joinSessionToken(page, sessionToken);
     resume =
@@ -123,12 +127,19 @@ final class ScanPages {
     return hasPages;
   }
 
-  /** Whether the caller has all the rows that it asked for. */
+  /**
+   * Whether the caller has all the rows that it asked for: the last page had no resume token, or
+   * the request's limit of rows is reached. A limit of 0 means no limit.
+   */
   synchronized boolean hasLastPage() {
     return hasPages && (resume.isEmpty() || (rows > 0 && rows == request.limits().rows()));
   }
 
-  /** Whether another source can continue without reading a partition at a second log position. */
+  /**
+   * Whether another source can continue without reading a partition at a second log position. The
+   * rows of one partition should all show the same state. That is safe before the first page, and
+   * if the resume token points to the start of a slot instead of after a row.
+   */
   synchronized boolean isBetweenPartitions() {
     return !hasPages
         || resume.filter(token -> token.position() instanceof ResumeToken.AtSlot).isPresent();

@@ -89,11 +89,16 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     return new RequestListener(Contexts.interceptCall(context, this, headers, next));
   }
 
+  /** Sends an answer, after the permission's filter has removed what the caller may not see. */
   @Override
   public void sendMessage(A answer) {
     super.sendMessage(check.permission().filter().apply(answer, check.caller(), check.rows()));
   }
 
+  /**
+   * Ends the call. If a change has started, its result is recorded first. The change has already
+   * happened or failed, so the call ends even if that record is slow or can't be written.
+   */
   @Override
   public void close(Status status, Metadata trailers) {
     List<AuditEvent> change = started;
@@ -175,6 +180,10 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       }
     }
 
+    /**
+     * Continues a change once the attempt to record its start has ended. If the caller has left
+     * meanwhile, the change never runs, and a second record says so.
+     */
     private synchronized void startChange(List<AuditEvent> events, boolean mayStart, Q received) {
       if (!mayStart) {
         end(NOT_RECORDED);

@@ -176,8 +176,10 @@ public record SecurityFeature(
   }
 
   /**
-   * The cluster's definitions for a backup. It is refused if this node's directory is older than
-   * the version that the caller knows, and has the changes of tables after that version.
+   * The cluster's definitions for a backup, with the changes of tables after {@code versionMin},
+   * the version of the directory that the caller knows. The call is refused if this node's
+   * directory is older than that. A node without a directory from controllers answers with its own
+   * directory, as version 0.
    */
   private Outcome<Catalog> catalog(long versionMin) {
     HlcTimestamp now = node.clock().now();

@@ -173,6 +173,11 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
         "a cluster without controllers has no subjects");
   }
 
+  /**
+   * Lists all subjects, or the one with this name, with the state of each key on this node. The
+   * wrapping key of an erased subject is looked up only for a single name, because that takes a
+   * call of the key service.
+   */
   private ListSubjectsAnswer list(String name) {
     Subjects subjects = keyring.subjects();
     keyring.refresh(); // The key of a subject that this answer calls erased must be gone.
@@ -192,6 +197,8 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
                   .addScopeBuilder()
                   .setTableId(scope.table())
                   .setSelector(ProtoBytes.toProto(scope.selector())));
+      // `create` refuses the key of the creating node's region, but can't know those of other
+      // regions. So each node reports it here if a subject uses the key of its own region.
       if (usesRegionKey(subject)) { // The node that created it only knew its own region's key.
         status.setKeyState(KeyState.UNAVAILABLE).setProblem(PROTECTS_REGION);
       } else if (!subject.isErased()) {
@@ -220,9 +227,10 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
 
   /** Reports whether the wrapping key of an erased subject still exists, as this node sees it. */
   private void describeWrappingKey(Subject subject, SubjectStatus.Builder status) {
-    // For a table that is gone, it is no longer known which regions could hold it, so this region
-    // may have needed the key.
-    // The key counts as needed if this node may hold rows of the subject.
+    // This region may have used the key if it may hold rows of the subject. That is also assumed if
+    // one of the subject's tables is gone, because it is no longer known which regions could hold
+    // it. Otherwise a missing or unreachable wrapping key is no finding, and is reported as not
+    // needed.
     boolean mayHaveHadIt =
         keyring.isNeeded(subject)
             || subject.scopes().stream()

@@ -130,7 +130,8 @@ public final class BulkWriter implements AutoCloseable {
   /**
    * The home of a row whose document may be stored together with others. Empty if the table may
    * have subjects, because each document is then sealed (encrypted) under the key of its own row's
-   * subject. A table gets no subject while a commit writes it.
+   * subject. That is so if a subject covers the table, or if this node's list of subjects does not
+   * know the table. A table gets no subject while a commit writes it.
    */
   public Optional<Home> findSharedHome(TableSpec table, Bytes tuple) throws RefusedException {
     Home home = chunkFor(table).place(tuple).home();
@@ -140,6 +141,10 @@ public final class BulkWriter implements AutoCloseable {
         : Optional.of(home);
   }
 
+  /**
+   * Turns a document into what its row stores. If the table merges concurrent writes, that is the
+   * edit which creates the row. Otherwise it is the document, encrypted if the row has a subject.
+   */
   private Outcome<Bytes> payload(TableSpec table, RowPlace place, Bytes document) {
     if (!table.placement().isMerging()) {
       return node.sealer().seal(place.key(), document);
@@ -180,6 +185,10 @@ public final class BulkWriter implements AutoCloseable {
     return chunk;
   }
 
+  /**
+   * Starts to send the present chunk, and then waits for the oldest chunks until at most this many
+   * are unanswered.
+   */
   private void flush(int unansweredMax) throws RefusedException {
     if (chunk != null) {
       unanswered.add(deliver(chunk));
@@ -202,6 +211,10 @@ public final class BulkWriter implements AutoCloseable {
         .then(blocks -> all(blocks.stream().map(block -> deliver(block, deadline))));
   }
 
+  /**
+   * Sends a block until it is confirmed, the writer is closed, or the deadline passes. If the cause
+   * of the last refusal might still have gone away, the caller gets the refusal as a conflict.
+   */
   private Step<Step.Ok> deliver(Routed block, TimeLimit deadline) {
     return calls
         .repeat(refusal -> !isClosed && mayPass(refusal), deadline, () -> attempt(block))
@@ -264,6 +277,7 @@ public final class BulkWriter implements AutoCloseable {
     return new Call.Write(node.newId().orThrow(), write, /* isRepeated= */ true, HlcTimestamp.MIN);
   }
 
+  /** A version that is at least as new as both, in its home epoch and in its stamp. */
   private static Version covering(Version one, Version other) {
     return new Version(
         Math.max(one.homeEpoch(), other.homeEpoch()), Comparators.max(one.stamp(), other.stamp()));

@@ -141,7 +141,12 @@ public final class OrderedScan {
                 .then(any -> statements.writes().payloads().reading(() -> Step.done(merge()))));
   }
 
-  /** Reads a round if the first source needs one. After a refusal, it can run again. */
+  /**
+   * Reads a round if the first source needs one. After a refusal, it can run again. Until the first
+   * merge, it builds the sources anew each time. Later, it divides them again among the partitions
+   * if the directory has changed. But if rows may have got other homes, it refuses, because the
+   * scan could miss those rows or see them twice.
+   */
   private Step<Step.Ok> fill(TimeLimit deadline) throws RefusedException {
     Routes routes = statements.calls().routes();
     TableSpec table = statements.current(request.table());
@@ -156,12 +161,21 @@ public final class OrderedScan {
     return needsRound() ? readRound(deadline) : Step.OK;
   }
 
+  /**
+   * Whether the first source has no buffered row. Its position is then only a bound of its unread
+   * keys, and the next row of the scan may be among them.
+   */
   private boolean needsRound() {
     return !queue.isEmpty()
         && queue.first().source() instanceof Stored first
         && first.rows().isEmpty();
   }
 
+  /**
+   * Makes the sources of all ranges: one for each home, which {@code route} then divides among the
+   * partitions, and one for the transaction's own writes. A range gets the index of its first
+   * source as its number, which orders equal positions of different ranges.
+   */
   private List<OrderedSource> sources(Routes routes, TableSpec table) throws RefusedException {
     List<OrderedSource> sources = new ArrayList<>();
     for (ScanRange bounds : request.ranges()) {
@@ -174,7 +188,8 @@ public final class OrderedScan {
               ? 0
               : KeyTuple.encode(bounds.prefix().orElseThrow().prefix(request.skipped())).length();
       var range = new OrderedSource.Range(sources.size(), skippedBytes, request.direction());
-      // Within a partition key both orders agree, and that by slot is cheaper.
+      // Within one partition key, all rows have the same slot. The stored order, which begins with
+      // the slot, then equals the order of primary keys (by tuple), and is cheaper to read.
       StoredKeyRange keys =
           location.partitionKey().isPresent() ? location.keys() : bounds.byTuple(table.id());
       homes.forEach(home -> sources.add(Stored.of(range, home.origin(), location, keys)));
@@ -204,6 +219,11 @@ public final class OrderedScan {
         .ifPresent(position -> queue.add(new Queued(position, serial++, source)));
   }
 
+  /**
+   * Reads a page for each of the first stored sources whose buffer is less than half full. The
+   * bytes of a round are divided by all sources of the queue, since each of them may come to hold a
+   * page. The queue changes only once all pages have arrived, so a refused round can be repeated.
+   */
   private Step<Step.Ok> readRound(TimeLimit deadline) {
     List<Queued> front =
         queue.stream()
@@ -268,12 +288,15 @@ public final class OrderedScan {
       } else {
         enqueue(((Written) source).advance(statements.writes()));
       }
+      // `row` prefers the transaction's own write to `found`. So the first of two equal keys
+      // already gives the right version, and the second is skipped.
       if (!key.equals(last)) {
         rows.add(statements.row(key, Routes.keyOf(key), found));
         bytes += statements.sizeOf(key, found);
       }
       last = key;
     }
+    // Leave out the rows that are deleted, for example by the transaction itself.
     rows.removeIf(row -> row.document().isEmpty());
     return rows;
   }

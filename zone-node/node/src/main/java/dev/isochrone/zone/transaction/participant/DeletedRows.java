@@ -169,13 +169,19 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
       return new ResumeToken(table.id(), query.range, slot);
     }
 
-    /** What to read in this segment, ascending. */
+    /**
+     * What to read in this segment, ascending: all its keys, or only those in the query's parts.
+     */
     List<StoredKeyRange> ranges() {
       return parts.isEmpty()
           ? List.of(segment.keys())
           : parts.stream().map(segment.keys()::intersect).filter(keys -> !keys.isEmpty()).toList();
     }
 
+    /**
+     * Where the next segment begins; empty after the last one. If the query has parts, it skips
+     * ahead to the next slot that has a part.
+     */
     Optional<ResumeToken> nextSegment() {
       return segment
           .next()
@@ -190,6 +196,16 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
           .span(Moments.Rows.in(routes.directory(), table, Set.of(gateway.localRegion())), leader);
     }
 
+    /**
+     * Reads the page. It is refused if rows may have changed their homes since the query's version,
+     * if the leader still copies history, or if it can't serve the time {@code upTo} yet.
+     *
+     * <p>The candidates are the keys with conflict records, and the keys that {@code addListed}
+     * picks from the stored rows. Either search can stop at its limit, and a key beyond that point
+     * must wait for the next page, or the keys in between would be skipped. So the page ends at the
+     * last stored row that was read, and after {@code PAGE_ROWS_MAX} keys, which is also the limit
+     * of the search for conflict records.
+     */
     Page read() throws RefusedException, FormatException {
       Moments.Span span = span();
       if (routes.hasMoved(table, query.homes)
@@ -220,8 +236,9 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
 
     /**
      * Adds the keys that may belong on the page: deletions within the window of history, or all
-     * keys if the query wants the past. Returns the last key that it has read, or empty if it has
-     * read all.
+     * keys if the query wants the past. A row that is erased already is no such deletion, but the
+     * latest erasure is noted for {@code awaitCopies}. Returns the last key that it has read, or
+     * empty if it has read all.
      */
     Optional<StoredKey> addListed(Iterator<KeyedRow> rows, Set<StoredKey> keys) {
       long windowStart = query.upTo.millis() - table.attributes().history().toMillis();
@@ -259,6 +276,8 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
         throws RefusedException, FormatException {
       Set<StoredKey> own = new LinkedHashSet<>();
       for (StoredKey key : examined) {
+        // Keep a key if it is no chunk, lies in the query's range, has its home in this region, and
+        // is deleted, unless the query wants all rows.
         if (!key.isChunk()
             && place.contains(key)
             && routes.locate(key).home().region().equals(gateway.localRegion())
@@ -359,6 +378,8 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
         }
         StoredKey key = row.place().key();
         if (isDeleted(leader, key)) {
+          // The condition fails the erasure if the row is written again meanwhile. The keys of the
+          // row's chunks begin with its own key and a mark. A chunk may have only conflict records.
           traces.add(eraser.trace(row, Optional.empty(), leader, Condition.Absent.ABSENT));
           var range =
               StoredKeyRange.ofPrefix(
@@ -406,6 +427,10 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
         });
   }
 
+  /**
+   * Whether the row's newest version is a tombstone, or the row has conflict records and no
+   * version.
+   */
   private static boolean isDeleted(PartitionReplica leader, StoredKey key) {
     return leader
         .store()

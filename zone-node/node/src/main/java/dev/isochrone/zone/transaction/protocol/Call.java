@@ -65,7 +65,11 @@ public sealed interface Call {
        * Like {@code NOTHING}, but the leader's lease suffices. It needs {@code LEASED_SNAPSHOTS}.
        */
       NOTHING_LEASED,
-      /** Those of this partition. The leader raises the moment if it may have got slots since. */
+      /**
+       * Those of this partition. Slots that the partition has got since, by a split or a merge,
+       * bring writes that the moment may not cover. The leader raises the moment if that may have
+       * happened.
+       */
       PARTITION,
       /**
        * Those of the whole region, so splits, merges and new replicas don't raise the moment. It
@@ -87,7 +91,9 @@ public sealed interface Call {
   /**
    * The rows of a range that have their home in the leader's region.
    *
-   * @param homes the leader's directory must have the same version
+   * @param homes the version of the rows' homes by which the caller has routed the read. The
+   * leader's directory must have the same version, or the read could miss rows that have moved, or
+   * see them twice
    * @param slots for a range by tuple (in the order of primary keys), the slots whose rows belong
    * to it. For a range in the stored order, all slots
    */
@@ -239,8 +245,10 @@ public sealed interface Call {
    * the prepares that write the table. Answers with a {@link Reply.Rows} without rows, whose {@code
    * since} is that time. It needs {@code NAMED_LOCKS}.
    *
-   * @param hasSkipped whether the lock was granted without the consent of a silent node. The leader
-   * then first learns to refuse that node's writes, and counts the arrival of its slots as a write
+   * @param hasSkipped whether the lock was granted without the consent of a silent node, which may
+   * still be writing the table. The leader then first learns to refuse that node's writes, and
+   * waits until those in its queue are applied. It also answers with a time no earlier than the
+   * arrival of its slots, as if that had been a write
    */
   record LastWrite(int tableId, boolean hasSkipped) implements Call {}
 
@@ -282,8 +290,9 @@ public sealed interface Call {
    *
    * @param owner the transaction that holds the locks. The command has another id if the commit may
    * be repeated
-   * @param unchecked the parent rows that the commit removes, each with the time of the search for
-   * its children. No other commit may have checked them since
+   * @param unchecked the parent rows of foreign keys that the commit removes, each with the time at
+   * which the transaction searched for its children. A commit that adds a child checks the parent.
+   * The leader refuses if such a check may have come after the search, which then missed that child
    * @param awaited the leader first waits for this time as for {@link AwaitStandbys}. Any other
    * than MIN needs {@code SHORT_COMMITS}
    */
@@ -354,10 +363,12 @@ public sealed interface Call {
 
   /**
    * Asks the primary or the deputy for the verdict. Answers with {@link Reply.Done}, {@link
-   * Reply.Aborted}, or {@link Reply.Waiting} while the transaction is prepared.
+   * Reply.Aborted}, or {@link Reply.Waiting} while the transaction is prepared. A partition that
+   * keeps nothing of the transaction answers {@code Aborted}.
    *
    * @param frozen the log must have frozen this home version, so that no PREPARE can follow the
-   *     answer
+   * answer: the log then refuses a delayed one, which an older directory has routed. 0 demands no
+   * freeze
    */
   record Inquire(TransactionId id, int frozen) implements Call {}
 

@@ -45,6 +45,15 @@ public record Verdicts(Calls calls, Appeals appeals) {
    * Done} if the transaction has committed, {@code Aborted}, or {@code Waiting} while it is
    * undecided.
    *
+   * <p>While the primary is not lost, this asks the primary. If the primary is overdue, and the
+   * transaction can appeal and its deputy is not lost, it appeals first, and asks the primary only
+   * if the appeal is refused. If the primary is lost, it appeals at once.
+   *
+   * <p>An appeal names a home version, and the directory ignores the appeal if it was restored
+   * since that version, because it may have forgotten a ruling. An appeal for mere silence names
+   * the transaction's own version, so it decides no transaction from before a restore. An appeal
+   * for a lost partition names the present version, so it also decides those transactions.
+   *
    * @param isOverdue whether the primary has been silent for long enough to appeal
    */
   Step<Reply> ask(OriginPartition asker, TransactionCommand.Part part, boolean isOverdue) {
@@ -62,7 +71,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
     } else if (deciders.canAppeal()) {
       return appealAt(deputy, part, routes.homeVersion());
     }
-    // Without appeals, a prepared deputy aborts alone, and the others follow it.
+    // The primary is lost, and the transaction can't appeal. The deputy decides: it aborts if it is
+    // itself the asker and is still only prepared. Without a deputy that could have committed, the
+    // transaction aborts too. Other askers follow the deputy. It answers only once its log has
+    // frozen the present home version, so that no PREPARE can arrive after its answer.
     boolean isDeputy =
         deciders.deputy().equals(Optional.of(asker)) && part instanceof TransactionCommand.Prepare;
     return isDeputy || deputy.isEmpty()
@@ -90,7 +102,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
   }
 
   /**
-   * Takes a primary's commit to its deputy, and returns the verdict.
+   * Takes a primary's commit to its deputy, and returns the verdict. If the deputy is lost, the
+   * primary appeals for a commit instead. If the deputy is only overdue, the primary appeals first,
+   * and turns to the deputy if the appeal is refused. The appeals name their home versions as in
+   * {@code ask}.
    *
    * @param isOverdue whether the deputy has been silent for long enough to appeal
    */
@@ -109,7 +124,8 @@ public record Verdicts(Calls calls, Appeals appeals) {
           : commitAt(deputy, ofPrimary);
     }
     // Without appeals, the primary commits alone if the deputy is lost. Only one of the two may go
-    // on alone, so a primary whose own region is failed over does not.
+    // on alone, so a primary whose own region is failed over does not: the deputy may have aborted
+    // meanwhile. That primary needs the deputy's answer, and aborts if the deputy is gone.
     if (routes.isFailedOverAfter(deciders.primary().origin(), deciders.homeVersion())) {
       return routes.isGone(deputy) ? ABORTED : commitAt(deputy, ofPrimary);
     }
@@ -133,7 +149,8 @@ public record Verdicts(Calls calls, Appeals appeals) {
 
   /**
    * Appeals for the primary. Logging its promise also shows whether another leader has ended the
-   * transaction meanwhile, in which case no ruling is needed.
+   * transaction meanwhile, in which case no ruling is needed. The primary answers the promise with
+   * {@code Waiting} while it is still prepared, and any other answer is the verdict.
    */
   private Step<Reply> appeal(OpenTransactions.Verdict ofPrimary, Ruling wanted, int homeVersion) {
     TransactionId id = ofPrimary.command().id();
@@ -145,7 +162,12 @@ public record Verdicts(Calls calls, Appeals appeals) {
     return appeals.run(new Appeals.Appeal(id, wanted, homeVersion, promise));
   }
 
-  /** Drops the ruling and releases the promise, if the primary has ended the transaction. */
+  /**
+   * Drops the ruling and releases the promise, if the primary has ended the transaction or is gone.
+   * Until then the primary could appeal again, and must get the same ruling. A primary that keeps
+   * nothing of a transaction answers {@code Aborted}, also if it has committed it and then
+   * forgotten the verdict. So here that answer only means "ended".
+   */
   Step<?> releaseIfEnded(OriginPartition own, TransactionCommand.Promise promise) {
     Routes routes = calls.routes();
     OriginPartition primary = routes.successor(promise.deciders().primary());
@@ -168,7 +190,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
     Routes routes = calls.routes();
     TransactionCommand.Commit commit = verdict.command();
     Deciders deciders = commit.deciders();
-    // Rows without an intent may stay with their failed region, which writes them when it returns.
+    // `hasAllIntents` says that heirs could complete all writes. Otherwise some rows have no
+    // intent, and may stay with their failed region, which writes them when it returns. Then the
+    // verdict must also reach the participants that are failed over, and only those that are gone
+    // are skipped.
     boolean awaitsReturn = deciders.deputy().isPresent() && !commit.hasAllIntents();
     Call decide =
         new Call.Conclude(
@@ -189,7 +214,12 @@ public record Verdicts(Calls calls, Appeals appeals) {
                     .map(region -> awaitSafe(routes, region, verdict))));
   }
 
-  /** Waits until the region's standbys or heirs have the transaction's writes for good. */
+  /**
+   * Waits until the region's standbys or heirs have the transaction's writes for good. If the
+   * region was failed over after the transaction was routed, that is so once the failover's cut has
+   * ended. Before that, the heirs may still revert writes, and this step is refused. A region that
+   * is leaving or has left has no partition to ask, and counts as safe.
+   */
   private Step<Reply> awaitSafe(Routes routes, Origin region, OpenTransactions.Verdict verdict) {
     Step<Reply> safe = Step.done(new Reply.Done(verdict.committedAt()));
     if (routes.isFailedOverAfter(region, verdict.command().deciders().homeVersion())) {

@@ -86,6 +86,8 @@ public record LateChangeFinder(Region region, Directory directory) {
    */
   public Outcome<RowCommand.Remote> classify(ChangeBatch batch, PartitionMetadata log) {
     Freeze frozen = log.parts().freeze();
+    // Nothing can be late without a failover. The log's freeze may know of one that this node's
+    // directory lacks. The command then names the directory's home version, and apply refuses it.
     if (batch.changes().isEmpty() || (versions().failovers().isEmpty() && !frozen.hasFailovers())) {
       return Outcome.done(new RowCommand.Remote(batch, LateChanges.NONE, 0));
     }
@@ -106,6 +108,8 @@ public record LateChangeFinder(Region region, Directory directory) {
     }
 
     int senderFailedAt = failed(sender).map(this::failedAt).orElse(0);
+    // The freeze is older than the sender's failover, so the sender does not know of it. Its batch
+    // waits if it changes a row that this region or any other has taken over.
     if (batch.freeze().homeVersion() < senderFailedAt
         && (!candidates.isEmpty() || hasTakenRows(batch, failed(sender).orElseThrow()))) {
       return Outcome.refused(SENDER_UNAWARE);
@@ -130,8 +134,10 @@ public record LateChangeFinder(Region region, Directory directory) {
   }
 
   /**
-   * Whether a candidate must wait for an open cut. A copy of a version that this partition has
-   * already had changes no row, so it need not wait.
+   * Whether a candidate must wait for an open cut. That concerns rows which the writer has lost at
+   * the home version of that cut's failover, or later. A copy of a version that this partition has
+   * already had changes no row, so it need not wait. The partition has had all versions up to its
+   * frontier of the version's origin.
    */
   private boolean meetsCut(Candidate candidate, Change change, PartitionMetadata log)
       throws FormatException {
@@ -147,6 +153,10 @@ public record LateChangeFinder(Region region, Directory directory) {
    * The candidate for a change, if it is one. The writer of a {@code ROW} change is its sender. A
    * {@code COPY} passes on a version that another region may have written, so its stamp names the
    * writer.
+   *
+   * <p>The writer must be failed over. There is no candidate if this region has joined after the
+   * writer and still lacks the first copy of its rows, because it serves none of those rows until
+   * then. There is also none if the table is gone, or the key has no home.
    */
   private Optional<Candidate> find(Change change, Origin sender, PartitionMetadata log)
       throws FormatException {
@@ -181,7 +191,8 @@ public record LateChangeFinder(Region region, Directory directory) {
     } else if (home.region().equals(region)) {
       return Optional.of(new Candidate(sequence, lostAt, home.epoch(), awaited(home)));
     }
-    // This region may have inherited the row, and lost it again. If it lost the row before the
+    // This region may have inherited the row, and lost it again at a home version after the
+    // writer's failover. The change is then a candidate too. If this region lost the row before the
     // failover, it has never served the row without the writer's changes, so none is late here.
     return home.former().getOrDefault(region, 0) > versions().failovers().getOrDefault(writer, 0)
         ? Optional.of(new Candidate(sequence, lostAt, Candidate.PASSED_ON, new TreeMap<>()))

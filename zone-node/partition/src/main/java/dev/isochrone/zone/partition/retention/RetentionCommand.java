@@ -160,6 +160,7 @@ public sealed interface RetentionCommand extends Command {
     public Bytes encode() {
       ByteWriter out = new ByteWriter().varint(digests.size());
       digests.forEach((table, digest) -> out.u32(table).u64(digest.high()).u64(digest.low()));
+      // The last field is left out if it is 0, as in a partition that has never split or merged.
       return KIND.frame(partitions == 0 ? out : out.u32(partitions));
     }
 

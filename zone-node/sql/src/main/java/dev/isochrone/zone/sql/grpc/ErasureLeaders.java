@@ -68,7 +68,11 @@ final class ErasureLeaders {
     this.waiter = waiter;
   }
 
-  /** The homes of a range, as far as they lie in this node's residency domain. */
+  /**
+   * The homes of a range, as far as they lie in this node's residency domain. With residency by
+   * home, this region may hold only the rows whose home is in its own domain, so the other homes
+   * are left out.
+   */
   List<Region> homesOf(TableSpec table, ScanRange range) {
     Directory directory = context.gateway().directory();
     return context.homes(table, range).stream()
@@ -130,7 +134,8 @@ final class ErasureLeaders {
   private <Q, A> List<A> await(List<Call<Q, A>> calls) {
     task.giveWay();
     waiter.checkCancelled().run();
-    // The time for repetitions begins at the first refusal, which can come after minutes.
+    // The time for repetitions begins at the first refusal, which can come after minutes: the limit
+    // is created at its first use. Every refusal that is not permanent is repeated until then.
     Supplier<TimeLimit> repetitions =
         Suppliers.memoize(() -> TimeLimit.in(ATTEMPTS_MAX, node.ticker()));
     return SqlErrors.valueOf(

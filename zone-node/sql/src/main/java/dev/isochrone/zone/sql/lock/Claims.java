@@ -60,6 +60,11 @@ public final class Claims {
   /**
    * The longest time in which the votes on one request may be collected. Over a longer time, the
    * majority of keepers that knows a conflicting lock could shift between the votes.
+   *
+   * <p>An owner relies on a keeper for {@code LEASE} after a renewal, and the keeper keeps the
+   * claim for the longer {@code EXPIRY}. So the quorum on which another owner relies when a round
+   * begins keeps that owner's claim at least for the difference. Any quorum of votes from within
+   * that time includes one of those keepers.
    */
   private static final Duration ROUND_MAX = LockKeeper.EXPIRY.minus(OwnClaim.LEASE);
 
@@ -154,6 +159,8 @@ public final class Claims {
     own.change(own.get().held(), Optional.of(request));
     Claim claim = own.get();
     TimeLimit lease = in(OwnClaim.LEASE);
+    // Only this node's keeper decides on a weak mode. No other keeper can name further blockers, so
+    // its vote counts as valid.
     if (!request.mode().isStrong()) {
       return local
           .ask(claim, patience)
@@ -223,8 +230,10 @@ public final class Claims {
   }
 
   /**
-   * For a table, all nodes except those whose vote was needed and is missing. For an advisory lock,
-   * the keepers that have reported it free.
+   * The keepers that count as having the claim. For a table, these are all nodes except those whose
+   * vote was needed and is missing. A node that the claim does not concern counts, because it
+   * learns the claim when it becomes a guest, before it uses the table. For an advisory lock, they
+   * are the keepers that have reported it free.
    */
   private static Set<NodeId> accepting(OwnClaim own, Map<NodeId, Vote> votes) {
     return own.get().name().isTable()
@@ -282,7 +291,8 @@ public final class Claims {
     own.change(own.heldWith(mode), Optional.empty());
     Claim claim = own.get();
     // The keepers need not hear of a table lock now: the bid that they have excludes as much as the
-    // held mode, and most table locks end before their first renewal.
+    // held mode, and most table locks end before their first renewal. A weak claim is never sent.
+    // An advisory lock is sent at once, but only a fence waits for the answers.
     if (!claim.isStrong() || (claim.name().isTable() && claim.skipped().isEmpty())) {
       return CompletableFuture.completedFuture(true);
     }
@@ -362,9 +372,12 @@ public final class Claims {
 
   /**
    * Publishes claims that have the same keepers: all are on tables, or all are advisory. The first
-   * claim stands for all in deciding which nodes to wait for. Advisory claims wait for a quorum.
-   * Claims on tables wait for the nodes that they concern. Silent and skipped nodes are not
-   * awaited, unless they certainly still have the claim.
+   * claim stands for all in deciding which nodes to wait for.
+   *
+   * <p>Advisory claims wait for a quorum. Claims on tables wait for the nodes that they concern,
+   * including the guests that the receipts name. Nodes that are silent, failed over or skipped are
+   * not awaited, unless they are "informed": their lease still runs, so they certainly still have
+   * the claim.
    */
   private CompletableFuture<Map<NodeId, Receipt>> publishAlike(List<OwnClaim> some) {
     OwnClaim first = some.get(0);
@@ -388,6 +401,11 @@ public final class Claims {
         || Iterables.any(receipts.values(), receipt -> receipt.guests().contains(node));
   }
 
+  /**
+   * Sends the claims to one keeper. A receipt renews that keeper's lease for each claim that holds
+   * a strong mode. Without a receipt, an empty claim, which is a complete release, is queued to be
+   * sent again.
+   */
   private CompletableFuture<Optional<Receipt>> publishTo(
       NodeId keeper, List<OwnClaim> some, TimeLimit lease) {
     List<Claim> sent = some.stream().map(own -> own.get().forOthers()).toList();

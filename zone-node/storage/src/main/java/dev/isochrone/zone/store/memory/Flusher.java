@@ -142,6 +142,8 @@ public final class Flusher {
         awaitWork();
       }
     }
+    // The flusher has stopped. Write the remaining memtables, unless they are abandoned or a flush
+    // has failed.
     while (flushNext()) {}
   }
 
@@ -154,9 +156,11 @@ public final class Flusher {
       writing = true;
     }
     try {
+      // The work stops resting once the flusher stops, or a memtable waits for its flush.
       boolean hasMore =
           engine.maintain(
               new Pace(MERGE_DELAY_MAX, () -> !isRunning() || !view.frozen().isEmpty())::step);
+      // Notify after real work, after every few idle rounds, and before each long pause.
       if (hasMore || ++idleRounds % IDLE_ROUNDS_PER_NOTICE == 0 || isSettled()) {
         listener.onMaintained(flushedMetadata);
       }
@@ -269,6 +273,10 @@ public final class Flusher {
         new StoreException(Problem.CLOSED, "the store was closed before the memtable was flushed"));
   }
 
+  /**
+   * Whether the long pause may follow: some rounds in a row had no work, and the engine expects
+   * none.
+   */
   private boolean isSettled() {
     return idleRounds >= IDLE_ROUNDS_PER_NOTICE && engine.isSettled();
   }
@@ -323,6 +331,7 @@ public final class Flusher {
     try {
       listener.onFlushing();
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
+      // First do the merges for which this batch would have to wait.
       while (engine.mergeOverdue(pace::step)) {
         listener.onMaintained(flushedMetadata);
       }
@@ -330,6 +339,9 @@ public final class Flusher {
       Iterable<RowUpdate> rows = frozen.rows().changedRows(pace::step);
       engine.write(batch, rows, FlushPlan.clearedTables(flushedMetadata, frozen), pace::step);
       listener.onWritten(Iterables.concat(RowUpdate.toChanges(rows), batch.changes()));
+      // The order matters: the listener hears of the changes while readers still find them in the
+      // memtable. `writing` stays true until `onFlushed` has returned, so that no install changes
+      // the engine during that call.
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
       listener.onFlushed(frozen.metadata());

@@ -79,7 +79,9 @@ public final class RowTable {
         bySlot.add(row);
         byTuple.add(row);
       } else {
-        // The replaced version never reaches the engine; the one to delete there is older.
+        // The row keeps the `replaced` version of its first put into this memtable. That is the
+        // version which the flush must delete from the engine. The version that this put replaces
+        // exists only in this memtable, and never reaches the engine.
         rows.replace(row, stored, entry);
       }
       countBytes();
@@ -107,6 +109,10 @@ public final class RowTable {
     }
   }
 
+  /**
+   * Updates the size. All rows are in {@code byTuple}, and only those from {@code put} are in
+   * {@code bySlot}, so the difference of the two counts is the number of appended rows.
+   */
   private void countBytes() {
     bytes =
         rows.bytes()
@@ -133,7 +139,11 @@ public final class RowTable {
     }
   }
 
-  /** The rows of a range as of a completed entry, in sorted parts that the caller merges. Lazy. */
+  /**
+   * The rows of a range as of a completed entry, in sorted parts that the caller merges. Lazy. An
+   * order keeps its rows in two sorted arrays, its "runs", and each gives a part. The order by slot
+   * lacks the appended rows, so their blocks give a third part. The order by tuple includes them.
+   */
   List<Iterator<KeyedRow>> range(StoredKeyRange range, ScanDirection direction, long entryNumber) {
     Order order = range.isByTuple() ? byTuple : bySlot;
     List<Iterator<KeyedRow>> parts = new ArrayList<>();
@@ -196,7 +206,9 @@ public final class RowTable {
   }
 
   /**
-   * All rows, ascending; each is copied when it is read. Only for a frozen memtable.
+   * All rows, ascending; each is copied when it is read. Only for a frozen memtable: one that takes
+   * no more writes, so that the returned list can read it without the lock. It starts from the rows
+   * that scans have sorted so far, and sorts the rest outside the monitor of {@code bySlot}.
    *
    * @param step called after each small piece of the sorting; scans don't wait while it blocks
    */
@@ -247,7 +259,10 @@ public final class RowTable {
       }
     }
 
-    /** All rows that were added before the call. */
+    /**
+     * All rows that were added before the call. The sorted rows are always the first ones of {@code
+     * added}, so only those after them need sorting.
+     */
     synchronized SortedIndex sorted() {
       if (sorted.size() < count) {
         sorted = sorted.with(addedAfter(sorted.size()), this);

@@ -198,6 +198,12 @@ public final class PartitionMetadataCodec {
     }
   }
 
+  /**
+   * Encodes the checkpoint record. After the log position and the identity come the log's last and
+   * closed timestamps. Then follows the announcement: the outbox sequence and closed timestamp that
+   * peers may be sent. The announced resolved timestamp is written last, and only while a prepared
+   * transaction holds it before the announced closed one.
+   */
   private static Bytes checkpoint(PartitionMetadata metadata) {
     ByteWriter out = new ByteWriter(160);
     out.u64(metadata.applied().term()).u64(metadata.applied().index());
@@ -240,6 +246,12 @@ public final class PartitionMetadataCodec {
     return out.toBytes();
   }
 
+  /**
+   * Encodes the lineage record, without the unverified gaps, which have their own key. The first
+   * three numbers say how the outbox was renumbered after the last loss. Then come the peer that
+   * has changes which this partition lost, and that peer's position. The times of the loss follow
+   * only if it is "dated", that is, if more than the position is known.
+   */
   private static Bytes lineage(Lineage lineage) {
     ByteWriter out = new ByteWriter(40);
     out.u64(lineage.offset()).u64(lineage.renumbered()).u64(lineage.oldest());
@@ -279,6 +291,11 @@ public final class PartitionMetadataCodec {
     }
   }
 
+  /**
+   * Decodes the checkpoint record, and joins it with the parts that have their own keys. The record
+   * has neither the freeze of the announcement nor the digest of the sessions, so both are empty in
+   * the result.
+   */
   private static PartitionMetadata checkpoint(
       KvEntry entry, Lineage lineage, PartitionMetadata.Parts parts) throws FormatException {
     ByteReader in = Envelope.open(ColumnFamily.META, entry);

@@ -35,6 +35,10 @@ import java.util.TreeMap;
  * <b>digest</b>, a sum over all sessions, which shows if a whole record is missing.
  */
 public final class SessionCodec {
+  /**
+   * The kind of answer to a write that was applied. Each answer is stored with a fingerprint, a
+   * hash of the write's content, by which another write under the same sequence is recognised.
+   */
   private static final int WRITTEN = 1;
   /** The kind of answer to a write whose condition did not hold. */
   private static final int UNMET = 2;
@@ -107,6 +111,7 @@ public final class SessionCodec {
    */
   public static void verify(KvSnapshot snapshot, LogPosition position) {
     Optional<Bytes> stored = snapshot.get(ColumnFamily.DIGESTS, DIGEST_KEY);
+    // Read the sessions even without a digest, because that verifies their checksums.
     long sum = read(snapshot).stream().mapToLong(SessionDigest::of).sum();
     if (stored.isEmpty()) {
       return;

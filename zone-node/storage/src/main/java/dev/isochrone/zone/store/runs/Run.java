@@ -96,7 +96,10 @@ final class Run {
     }
   }
 
-  /** A data block that {@code dataPastCache} keeps for the next get. */
+  /**
+   * A data block that {@code dataPastCache} keeps for the next get. It is outside the cache, and
+   * only weakly referenced.
+   */
   private record Kept(BlockHandle handle, Block block) {}
 
   private record Section(Block index, BloomFilter filter) {}
@@ -163,6 +166,8 @@ final class Run {
    * @param caches whether a block from the disk is kept
    */
   @Nullable Bytes get(Bytes key, long hash, boolean caches) {
+    // `seek` finds the first entry at or above the key. An inner entry has the last key below it,
+    // so that entry leads to the only block that can have the key.
     Block root = root().index();
     int number = root.seek(key);
     Section section = number == root.size() ? null : section(number);
@@ -310,6 +315,10 @@ final class Run {
     return loadedRoot;
   }
 
+  /**
+   * A section's index and filter, read from the file if the root does not have them. The root keeps
+   * them until the cache, which counts their memory, tells it to let go.
+   */
   private Section section(int number) {
     AtomicReferenceArray<@Nullable Section> sections = root().sections();
     Section held = sections.get(number);
@@ -361,6 +370,8 @@ final class Run {
     if (block != null) {
       return block;
     }
+    // A block shortly after the previous one suggests ascending gets, and is kept. Any other block
+    // is read into the thread's reused arrays.
     long stride = handle.offset() - lastOffset;
     lastOffset = handle.offset();
     if (stride < 0 || stride > STRIDE_BYTES_MAX) {
@@ -428,13 +439,16 @@ final class Run {
       enter(root().index());
     }
 
+    /** Descends into a block, and finds the positions of its entries that lie within the range. */
     private void enter(Block block) {
       // Only the first and the last block of a level can have keys outside the range. A block is
-      // neither if the first descent to the data is over, and its parent has further children left.
+      // not the first once the first descent to the data is over, which enters two blocks. It is
+      // not the last if its parent, still at `level`, has further children left.
       boolean isInside = blocksRead > DATA && left[level] > 0;
       blocks[++level] = block;
       int first = isInside ? 0 : block.seek(walk.from());
-      // An inner entry at or above the end can still have lower keys beneath it.
+      // An inner entry has the last key of its child. So the first entry at or above the end can
+      // still have lower keys beneath it, and is included.
       int end =
           isInside
               ? block.size()
@@ -462,6 +476,10 @@ final class Run {
       return walk.reader().read(blocks[DATA], advance());
     }
 
+    /**
+     * Goes up from exhausted blocks, and down into the next children, until it is in a data block
+     * with entries left. False at the end of the scan.
+     */
     private boolean enterNextData() {
       while (level >= 0 && left[DATA] <= 0) {
         if (left[level] <= 0) {
@@ -478,7 +496,8 @@ final class Run {
 
     /**
      * Reads the block below an entry. The first few blocks of a scan go through the cache. After
-     * them, an ascending scan reads several data blocks from the file at once.
+     * them, an ascending scan reads several data blocks from the file at once. The index of a
+     * section, a block of a descending scan, and a block too large for the buffer are read alone.
      */
     private Block child(Block parent, int position) {
       BlockHandle handle = childOf(parent, position);
@@ -497,6 +516,11 @@ final class Run {
       return block;
     }
 
+    /**
+     * Takes a data block from the bytes that were read ahead. If these lack it, it first reads this
+     * block and the next ones that the scan needs from the same section, which follow it in the
+     * file.
+     */
     private Block dataAhead(Block parent, int position) {
       BlockHandle handle = childOf(parent, position);
       if (handle.end() > ahead.end()) {

@@ -82,7 +82,11 @@ final class RunKeys {
     return key.at(0) == TUPLE;
   }
 
-  /** Whether an entry belongs to these slots. The deletion of a tuple entry names no slot. */
+  /**
+   * Whether an entry belongs to these slots. A row or conflict entry has its slot in its key, after
+   * the table's id. A tuple entry has it in its value. So the deletion of a tuple entry names no
+   * slot, and belongs to none.
+   */
   static boolean isIn(SlotSet slots, Bytes key, Bytes value) {
     return isTuple(key)
         ? !value.isEmpty() && slots.contains(value, 0)
@@ -98,7 +102,11 @@ final class RunKeys {
         .toList();
   }
 
-  /** The key of the row entry that a tuple entry names. */
+  /**
+   * The key of the row entry that a tuple entry names. It joins the table's id, the entry's value,
+   * and the tuple. In the tuple entry's key, a marker byte lies between id and tuple, and is
+   * skipped.
+   */
   static Bytes rowOf(KvEntry tuple) {
     Bytes key = tuple.key();
     return new ByteWriter(key.length() + tuple.value().length())
@@ -109,7 +117,10 @@ final class RunKeys {
         .toBytes();
   }
 
-  /** The engine's form of a row entry or a conflict entry. */
+  /**
+   * The engine's form of a row entry or a conflict entry. It drops the key's first byte, and for a
+   * row moves the version from the start of the value to the end of the key.
+   */
   static KvEntry toEngine(Bytes key, Bytes value) {
     int moved = key.at(0) == ColumnFamily.ROWS.number() ? RowKey.VERSION_BYTES : 0;
     byte[] engineKey = Arrays.copyOfRange(key.shared(), 1, key.length() + moved);
@@ -167,7 +178,8 @@ final class RunKeys {
     protected @Nullable KvEntry computeNext() {
       while (rows.hasNext()) {
         RowUpdate row = rows.next();
-        // A row that was added and removed in the same memtable needs no entry.
+        // An empty `value` removes the row, and an empty `before` means that the engine lacks it.
+        // With both, the row was added and removed in the same memtable, and needs no entry.
         if (!row.value().isEmpty() || !row.before().isEmpty()) {
           addTuple(row);
           return new KvEntry(of(ColumnFamily.ROWS, row.key().bytes()), row.value());

@@ -48,6 +48,8 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Optional<Bytes> get(ColumnFamily family, Bytes key) {
+    // Xodus keeps consecutive entries of the outbox together in blocks, so a plain get would miss
+    // them.
     if (family == ColumnFamily.OUTBOX) {
       return firstAtOrAfter(family, key)
           .filter(entry -> entry.key().equals(key))
@@ -55,6 +57,8 @@ final class RunSnapshot implements KvSnapshot {
     } else if (!isInRuns(family)) {
       return isList(family, key) ? Optional.empty() : records.get(family, key);
     }
+    // An engine's key of a row ends with a version, and runs have only one version of each row. So
+    // find the row, and return it only if it has the version that was asked for.
     return family == ColumnFamily.ROWS
         ? row(RowKey.rowOf(key)).filter(row -> row.key().equals(key)).map(KvEntry::value)
         : list.get(RunKeys.of(family, key));
@@ -94,11 +98,14 @@ final class RunSnapshot implements KvSnapshot {
   @Override
   public Iterator<KvEntry> salvage(ColumnFamily family) {
     if (!isInRuns(family)) {
-      // The sum of an unfinished scrub may include what is lost.
+      // Leave out the progress of an unfinished scrub, the background check of all runs. Its sum so
+      // far may include entries that are lost.
       return Iterators.filter(
           from(family, Bytes.EMPTY),
           entry -> family != ColumnFamily.DIGESTS || !entry.key().equals(Scrub.KEY));
     }
+    // The runs are in stacks, each for a range of keys. From the stack in which the family begins,
+    // take the entries of the intact blocks, without deletions and cleared tables.
     return FluentIterable.from(list.stacks())
         .skip(list.positionOf(RunKeys.of(family, Bytes.EMPTY)))
         .<KvEntry>transformAndConcat(stack -> stack::intactEntries)
@@ -110,7 +117,11 @@ final class RunSnapshot implements KvSnapshot {
   /**
    * The key at which a scan of the runs must begin to find all engine keys from a bound on. An
    * engine key ends with a version, which the keys of runs lack. So a bound that ends within a
-   * version lies above its row's key in the runs, and this returns that row's key.
+   * version lies above its row's key in the runs, and a scan from the bound would miss that row.
+   *
+   * <p>Such a row's key is a prefix of the bound, at most one version shorter. This returns the
+   * greatest key from that shortest prefix to below the bound, or the bound itself if there is
+   * none. The caller drops a row that turns out to be below the bound.
    */
   private Bytes rowAround(Bytes bound) {
     Bytes shortest = bound.slice(0, Math.max(1, bound.length() - RowKey.VERSION_BYTES));
@@ -138,6 +149,9 @@ final class RunSnapshot implements KvSnapshot {
   @Override
   public <T> Optional<Iterator<T>> rowsInPlace(
       StoredKeyRange range, ScanDirection direction, boolean fillsCache, RowReader<T> reader) {
+    // Blocks can be read directly only in the order of slots, once the store is converted. The
+    // direct read does not hide cleared tables, so the range must lie in one table that is not
+    // cleared.
     if (!list.isComplete()
         || range.isByTuple()
         || !range.isInOneTable()
@@ -160,6 +174,7 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Iterator<KvEntry> rowsByTuple(StoredKeyRange range, ScanDirection direction) {
+    // A table without tuple entries is read by merging its slots.
     if (list.withoutTuples().contains(range.tableId())) {
       return KvSnapshot.super.rowsByTuple(range, direction);
     }
