@@ -158,6 +158,11 @@ public final class Feed {
     return identity.nameIn(client.directory());
   }
 
+  /**
+   * Reads a page under the present name, and repeats after refusals that are not permanent, each
+   * time with a fresh directory. It gives up once the rest of the deadline is too short for another
+   * attempt that waits {@code waitMax}.
+   */
   private FeedPage read(int changesMax, Duration waitMax)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = dispatcher.deadlineAfter(client.newDeadline().remaining().plus(waitMax));
@@ -201,7 +206,9 @@ public final class Feed {
 
   /**
    * Asks for a page. Each region has its own history, so after {@code HISTORY_GONE} each candidate
-   * is asked on its own. If all refuse, a temporary refusal is reported in preference to that one.
+   * is asked on its own. If all refuse, the result is {@code HISTORY_GONE}, unless one of them has
+   * given a {@code PASSING} refusal. That node may soon serve the feed, so its refusal is thrown
+   * instead, and the caller tries again.
    */
   private FeedPage ask(FeedRequest request, TimeLimit deadline) throws RefusedException {
     List<Endpoint> nodes = candidates();
@@ -273,7 +280,8 @@ public final class Feed {
 
   /**
    * The nodes that may have the rows. The client's directory lacks dropped tables, so any node may
-   * have such a table.
+   * have such a table. A feed of a multi-master table that starts at a moment is routed like a
+   * snapshot, because it must continue the copy that the snapshot has read.
    */
   private List<Endpoint> holders() throws RefusedException {
     if (table.namespace().equals(Dropped.NAMESPACE)) {

@@ -158,6 +158,8 @@ public final class RegionRemovals {
         }
         mayHaveBegun |=
             refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
+        // After a lost answer, the caller must not take the last refusal to mean that nothing has
+        // begun. A dry run begins nothing, and REGION_BUSY is passed on as it is.
         if (deadline.isExpired()) {
           throw mayHaveBegun && !isDryRun && !isBusy
               ? Refusal.of(

@@ -413,10 +413,13 @@ public final class Transaction implements AutoCloseable {
   }
 
   /**
-   * Waits before a repetition of this ended transaction, and returns the new attempt.
+   * Waits before a repetition of this ended transaction, and returns the new attempt. The failure
+   * must be the very exception that this transaction has thrown last. Its refusal must have had no
+   * effect, and be a conflict ({@code READ_AGAIN}), or one that another time or node can mend.
+   * {@code NOT_TRUSTED} is of that last kind, but is not repeated: it reports a wrong setup of TLS.
    *
    * @throws RefusedException the failure, if it came from elsewhere than this transaction, if a
-   *     repetition is unsafe or can't help, or if the deadline comes first
+   * repetition is unsafe or can't help, or if the deadline comes first
    */
   @SuppressWarnings("ReferenceEquality") // The body's own requests can fail with an equal refusal.
   Transaction repeatAfter(RefusedException failure, Dispatcher dispatcher, TimeLimit deadline)
@@ -426,8 +429,8 @@ public final class Transaction implements AutoCloseable {
         failure == refused
             && (refusal.kind() == RefusalKind.READ_AGAIN || GatewayConnection.isTemporary(refusal))
             && refusal.code() != RefusalCode.NOT_TRUSTED;
-    // The first repetition needs no pause. A repetition locks all its rows, so it waits for the
-    // other transaction at those locks.
+    // The pause is up to 0, 1, 3, 7, ... 255 ms, so the first repetition has none. It needs none: a
+    // repetition locks all its rows, so it waits for the other transaction at those locks.
     Duration backoff = dispatcher.jitter(Duration.ofMillis((1L << Math.min(attempt - 1, 8)) - 1));
     if (!isRepeatable || !dispatcher.pause(backoff.plus(refusal.retryAfter()), deadline)) {
       throw failure;
@@ -444,6 +447,10 @@ public final class Transaction implements AutoCloseable {
     }
   }
 
+  /**
+   * Sends a statement after the waiting ones. Those must all succeed, but a refusal of this
+   * statement alone need not end the transaction.
+   */
   @CanIgnoreReturnValue
   private TransactionAnswer send(Statement statement) throws RefusedException {
     requireOpen();
@@ -470,6 +477,7 @@ public final class Transaction implements AutoCloseable {
     if (!answer.hasRefused()) {
       return answer;
     }
+    // The answer has one result for each statement that has succeeded.
     boolean isFatal = !gateway.isOpen() || answer.getResultCount() < required;
     throw refuse(RefusalWire.fromProto(answer.getRefused()), isFatal);
   }

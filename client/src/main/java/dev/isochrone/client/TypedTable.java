@@ -122,6 +122,8 @@ public final class TypedTable<T> {
           if (!complete(changed.key()).equals(complete)) {
             throw new MappingException("an update can't change the key; put the new row instead");
           }
+          // A JSON object shows all fields, so it replaces the document. A record's fields are laid
+          // over those that were read, of all siblings.
           return mapping.showsAllFields()
               ? changed.document()
               : documents.stream().reduce(Document.EMPTY, Document::with).with(changed.document());
@@ -191,7 +193,8 @@ public final class TypedTable<T> {
 
   /**
    * Converts the documents of a row. If a field is unknown, it fetches the directory first, because
-   * the field may be a component's column under a new name.
+   * the field may be a component's column under a new name. It does so only for a transactional
+   * table with declared columns; in a table without them, any field may occur.
    */
   List<T> toRows(Key key, List<Document> documents) throws RefusedException {
     TableSpec spec = spec();
@@ -215,6 +218,10 @@ public final class TypedTable<T> {
 
   private record Row(Key key, Document document) {}
 
+  /**
+   * Divides a row into its key and its document. A component can name a key column by its present
+   * name or, after a rename, by its stored name ({@code aliasOf}).
+   */
   private Row split(T row) {
     ColumnView view = views.apply(spec());
     NavigableMap<String, Value> fields = new TreeMap<>(mapping.toFields(view, row).fields());

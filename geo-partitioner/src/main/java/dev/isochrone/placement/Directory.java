@@ -206,12 +206,20 @@ public record Directory(
     this(version, cluster, regions, tables, Collections.emptySortedMap());
   }
 
-  /** Whether the region may store any rows of the table. */
+  /**
+   * Whether the region may store any rows of the table. It may if the table is bound to no
+   * residency domain, or if one of the table's domains has the region.
+   */
   public boolean mayHold(TableSpec table, Region region) {
     return table.placement().domains().isEmpty() || domain(table, region).isPresent();
   }
 
-  /** Whether the region may store the table's rows with this home, or pass them on. */
+  /**
+   * Whether the region may store the table's rows with this home, or pass them on. With
+   * <b>residency by home</b>, a table has several domains, and each row stays in the domain of its
+   * home. The region and the home must then be in the same domain. For any other table the home
+   * does not matter.
+   */
   public boolean mayHold(TableSpec table, Region home, Region region) {
     return table.placement().isResidentByHome()
         ? domain(table, region).filter(domain -> domain.regions().contains(home)).isPresent()
@@ -254,8 +262,9 @@ public record Directory(
   }
 
   /**
-   * Whether the region must not keep a row, because it is no holder of the row. A row without a
-   * home is foreign everywhere if the table has residency by home: the row's domain was lost.
+   * Whether the region must not keep a row, because it is no holder of the row. A row to which the
+   * table's rule gives no home is foreign everywhere if the table has residency by home: the row's
+   * domain was lost. In any other table, such a row is foreign only outside of the table's domain.
    */
   public boolean isForeign(TableSpec table, StoredKey key, Region region) {
     return !mayHold(table, region)
@@ -319,7 +328,11 @@ public record Directory(
         .toList();
   }
 
-  /** Whether the region stores a copy of all rows of the table, whatever their home. */
+  /**
+   * Whether the region stores a copy of all rows of the table, whatever their home. Either the
+   * table is stored whole, without a limit of copies and without residency by home, or the region
+   * holds the rows of each possible home.
+   */
   public boolean holdsAll(TableSpec table, Region region) {
     return mayHold(table, region)
         && (table.placement().isStoredWhole()
@@ -328,7 +341,8 @@ public record Directory(
 
   /**
    * Whether the region stores a copy of all rows of its own residency domain. One scan reads no
-   * more than these.
+   * more than these. Unlike {@code holdsAll}, this ignores the homes whose rows the region may not
+   * store, because they are in another domain.
    */
   public boolean holdsDomain(TableSpec table, Region region) {
     return mayHold(table, region)
@@ -347,13 +361,15 @@ public record Directory(
 
   /**
    * The possible home regions of the table's rows; for a multi-master table, the regions that may
-   * write it.
+   * write it. These are the regions that the table's rule names, or all regions if it names none,
+   * as far as residency allows them. The present homes of moved rows count too.
    */
   public SortedSet<Region> homes(TableSpec table) {
     SortedSet<Region> named = table.placement().rule().homes();
     NavigableSet<Region> homes = new TreeSet<>(named.isEmpty() ? regions.keySet() : named);
     homes.removeIf(region -> !mayHold(table, region));
-    // The keys are the present homes of the moved rows.
+    // The map leads from each present home of moved rows to their former homes, so its keys are
+    // present homes.
     homes.addAll(overrides.formerHomes(table).keySet());
     return Collections.unmodifiableSortedSet(homes);
   }

@@ -65,13 +65,15 @@ record LogRepair(Path log) {
 
   /**
    * Finds the first defect, without reading the segments that end before the durable state. An
-   * incomplete last entry is no defect, and is removed here.
+   * incomplete last entry is no defect, and is removed here. {@code next} is the index after the
+   * last good entry so far.
    */
   private Optional<Damage> find(ReplicatedStateMachine<?> state) throws IOException {
     long durable = state.durableUpTo().index();
     List<LogSegmentReader> segments = LogSegmentReader.list(log);
     if (segments.isEmpty()) {
       return Optional.empty();
+    // The log begins after a gap: neither the state nor the log has the entries between them.
     } else if (segments.get(0).from() > durable + 1) {
       return Optional.of(new Damage(0, Cause.DAMAGED, "the state before " + log + " is lost"));
     }
@@ -95,7 +97,8 @@ record LogRepair(Path log) {
       }
     }
     // A log that ends before the durable state has lost applied entries. But if it even ends before
-    // the checkpoint, it is only outdated: the member has installed a state.
+    // the checkpoint, it is only outdated: the member has installed a state from a leader, which is
+    // ahead of its log.
     return next <= durable && next > state.checkpointedUpTo().index()
         ? Optional.of(new Damage(next, Cause.DAMAGED, log + " lacks entries that were applied"))
         : Optional.empty();
@@ -156,8 +159,13 @@ record LogRepair(Path log) {
 
   /**
    * Refuses to start a group's only member if its log was cut after damage. The member would elect
-   * itself without entries that it acknowledged. It is also refused if one partition of a shared
-   * log has stored entries that the log has lost and another partition lacks.
+   * itself without entries that it acknowledged. A torn log alone is accepted.
+   *
+   * <p>Whatever the cause of the cut, the member is also refused if the partitions of a shared log
+   * disagree. {@code highestDurable} is the position of the partition that has stored the most, and
+   * {@code durableUpTo} is what all of them have stored. If the first is beyond both the second and
+   * the end of the log, one partition has entries that the others can never get. New entries would
+   * also take their places, and that partition would skip these.
    */
   void checkSoleMember(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
     Optional<CutNote> note = CutNote.read(log);
@@ -180,7 +188,8 @@ record LogRepair(Path log) {
   }
 
   /**
-   * Whether Ratis would let this member lead without another vote.
+   * Whether Ratis would let this member lead without another vote. During a change of the members,
+   * one member in either the old or the new set counts.
    *
    * @param founders the group's first members, which count until a change of the members is applied
    */

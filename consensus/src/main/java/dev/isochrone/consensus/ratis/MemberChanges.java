@@ -68,7 +68,10 @@ final class MemberChanges {
     return cached.members();
   }
 
-  /** The members, if their last change is committed; empty while they change. */
+  /**
+   * The members, if their last change is committed; empty while they change. During a change,
+   * Ratis' configuration has both the former set of members ("previous peers") and the new one.
+   */
   Optional<Set<MemberId>> settled() {
     RaftServer.Division current = division.get();
     RaftConfiguration configuration = current.getRaftConf();
@@ -129,8 +132,9 @@ final class MemberChanges {
   }
 
   /**
-   * The members after the next step, in which one member joins or one leaves. This member leaves
-   * last.
+   * The members after the next step, in which one member joins or one leaves. A member joins first,
+   * unless the group is already larger than its target. So a replacement goes from three members to
+   * four, and back to three. This member leaves last.
    *
    * <p>Two steps at once would not be safe. While members change, Ratis 3.3.1 needs a majority of
    * both the old and the new set, but a newly elected leader at once counts only the new set. That

@@ -203,7 +203,12 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
     }
   }
 
-  /** Handles a failed request. Successful proposals were completed when they were applied. */
+  /**
+   * Handles Ratis' answer to a request. A successful proposal was completed when it was applied, so
+   * a proposal that is still open here counts as failed, even if the answer has no exception.
+   * {@code fail} refuses it with the reason only if it was never appended to the log. Otherwise
+   * another leader may still commit it, so {@code fail} reports an unknown outcome.
+   */
   private void onReply(
       PendingProposal<P> pendingProposal,
       @Nullable RaftClientReply reply,
@@ -258,6 +263,10 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
     return stateMachine.isServing() ? leadershipConfirmer.confirm() : notConfirmed();
   }
 
+  /**
+   * Confirms at once while Ratis' leader lease is valid, which the followers' answers renew and
+   * which relies on the members' clocks. Without a lease, it asks a majority.
+   */
   @Override
   public CompletableFuture<Confirmation> confirmLease() {
     return stateMachine.isServing() && RatisLease.isHeld(division())

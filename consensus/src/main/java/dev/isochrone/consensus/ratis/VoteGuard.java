@@ -92,9 +92,13 @@ final class VoteGuard implements ServerInterceptor {
     }
 
     /**
-     * Updates {@code deleted} durably when a leader's request arrives. It is cleared once the log
-     * has the deleted entries again. If only its term is known, it becomes the commit index of the
-     * leader that admits the member.
+     * Updates {@code deleted} durably when a leader's request arrives, and returns the voter with
+     * the new value. It is cleared once the log has the deleted entries again.
+     *
+     * <p>If only its term is known, {@code deleted} stands for the very end of that term, which no
+     * log of that term reaches. It then becomes the commit index of the leader that admits the
+     * member. Ratis marks the requests of such a leader as {@code initializing}. A leader of an
+     * earlier term than {@code deleted} is outdated, and does not count.
      */
     Voter learnFrom(AppendEntriesRequestProto append)
         throws IOException, ReflectiveOperationException {
@@ -118,7 +122,12 @@ final class VoteGuard implements ServerInterceptor {
       return this;
     }
 
-    /** Whether the log goes beyond the end of the deleted one. */
+    /**
+     * Whether the log goes beyond the end of the deleted one, so that the member has got those
+     * entries again. The comparison is strict: the member is admitted anew only by an entry after
+     * the deleted ones. For a member that misses no entries, this holds as soon as its log has any
+     * entry.
+     */
     private boolean hasDeletedEntries() throws ReflectiveOperationException {
       return LAST_ENTRY.invoke(STATE.invoke(self)) instanceof TermIndex last
           && last.compareTo(deleted) > 0;
@@ -139,9 +148,10 @@ final class VoteGuard implements ServerInterceptor {
     }
 
     /**
-     * Undoes {@code hideMembers}. Then makes a member that is still STARTING a follower, if its log
-     * admits it. The log must go beyond the deleted one, or the entry could be from a former
-     * admission.
+     * Undoes {@code hideMembers}: Ratis forgets the empty list at the index {@code ENDLESS}, and
+     * goes by the members in its log again. Then makes a member that is still STARTING a follower,
+     * if its log admits it. The log must go beyond the deleted one, or the entry could be from a
+     * former admission.
      */
     void resumeAdmission() throws ReflectiveOperationException {
       synchronized (self) {
@@ -155,7 +165,13 @@ final class VoteGuard implements ServerInterceptor {
       }
     }
 
-    /** Votes durably if Raft allows it and Ratis does not; returns whether it did. */
+    /**
+     * Votes durably if Raft allows it and Ratis does not; returns whether it did. Raft's rules are
+     * that the candidate's log is at least as new as this one, that its term is not outdated, and
+     * that this member has voted for no other candidate in that term. A candidate with an empty log
+     * (term 0) gets no vote here. A pre-vote only asks whether the member would vote, and so
+     * changes nothing.
+     */
     boolean grants(RequestVoteRequestProto request) throws ReflectiveOperationException {
       RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
       TermIndex offered = TermIndex.valueOf(request.getCandidateLastEntry());
@@ -222,6 +238,11 @@ final class VoteGuard implements ServerInterceptor {
     voters.remove(group);
   }
 
+  /**
+   * Guards a call of Ratis in three ways. It grants the votes that Ratis would withhold. It removes
+   * the last entry from the answer to a vote if that shows an empty log (no term above 0), so that
+   * the candidate counts the vote. And it shows each append to the voter before Ratis gets it.
+   */
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

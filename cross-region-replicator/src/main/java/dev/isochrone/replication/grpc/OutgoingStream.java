@@ -162,6 +162,8 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
 
     @Override
     public void send(ChangeBatch batch) {
+      // This stream was opened while streams could not be shared, and now they can. The link is
+      // told that its stream is broken, so that it opens a shared one.
       if (!isShared && context.mayShare().getAsBoolean()) {
         post(new SenderEvent.Broken(hello.session(), "the link moves to a shared stream"));
       }
@@ -174,6 +176,8 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
       bundleBytes += isShared ? plain.length() : 0;
       write(message);
       context.traffic().onSent(hello.to().region(), plain.length(), message.getSerializedSize());
+      // The batch is written in any case. A full buffer only holds back the link's next batches,
+      // until `unblockNext` reaches it.
       if (plain.length() >= SMALL_BATCH_BYTES && (call == null || !call.isReady())) {
         blocked.add(this);
       }
@@ -194,6 +198,11 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
       }
     }
 
+    /**
+     * Sends a message of this link. On a shared stream it joins the bundle. The first message of a
+     * bundle schedules a flush behind the loop's waiting tasks, so that their messages go along. A
+     * full bundle leaves at once.
+     */
     void write(FromSender message) {
       if (isShared) {
         bundle.addBundle(message.toBuilder().setLink(number));

@@ -183,6 +183,10 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
       this.rounds = FlushRounds.begin(pending, partitions(directory));
     }
 
+    /**
+     * Asks all partitions for the next round. After the last round, {@code follow} proposes the end
+     * instead.
+     */
     void beginRound() {
       if (rounds.isComplete()) {
         follow();
@@ -215,6 +219,8 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
             () -> flush(partition, attempt + 1));
       } else {
         problems.remove(partition);
+        // The second argument is the round in which the flush was requested, which is the present
+        // one.
         rounds = rounds.flushed(partition, rounds);
       }
       if (rounds.roundsLeft() < roundsLeft) {

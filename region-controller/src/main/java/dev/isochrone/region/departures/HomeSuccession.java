@@ -70,7 +70,14 @@ public final class HomeSuccession {
 
   /**
    * The regions that get rows of a table from a departing region. That covers the rows whose home
-   * it is now, and those that the table's rule gives it.
+   * it is now, and those that the table's rule gives it:
+   * <ul>
+   * <li>If the rule names the region, its rows join the scopes of the {@code receivers}, and so go
+   * to the present homes of those scopes.
+   * <li>A rule by region column gives it rows without naming it. These keep their present home, or
+   * go to the heir if that home departs.
+   * <li>The other scopes that were moved to the region go to its heir.
+   * </ul>
    */
   public List<Region> newHomes(TableSpec table, Region region) {
     if (!table.placement().locality().isHomed()) {
@@ -112,7 +119,10 @@ public final class HomeSuccession {
 
   /**
    * Whether moved homes may send the rows of a removed region to another home than the rewritten
-   * rule names.
+   * rule names. That needs a table with moved scopes, whose rule names a removed region. If the
+   * rule spreads the rows, any receiver may have moved, so the answer is yes. Otherwise the rows
+   * join the scope of the replacement, and are diverted if that scope has itself moved to another
+   * region.
    */
   private boolean isDiverted(TableSpec table) {
     HomeRule rule = table.placement().rule();
@@ -126,7 +136,11 @@ public final class HomeSuccession {
 
   /**
    * A table's entries in the plan of copies, changed so that each home sends its rows to all
-   * remaining regions that the entries name, and to the heirs.
+   * remaining regions that the entries name, and to the heirs, as far as residency allows.
+   *
+   * <p>During the departure, each home keeps its holders, and the rest of those regions are its
+   * learners. Afterwards, each of those regions has an entry, with all the others as its holders
+   * and no learners.
    */
   private SortedMap<Region, CopyPlan.Entry> pooled(
       TableSpec table, SortedMap<Region, CopyPlan.Entry> entries, boolean hasEnded) {
@@ -174,7 +188,10 @@ public final class HomeSuccession {
     return MovedHomes.of(hasMoved ? rest.versions().next() : rest.versions(), all, rest.history());
   }
 
-  /** The table's moved scopes afterwards, by their tokens. */
+  /**
+   * The table's moved scopes afterwards, by their tokens. It first dissolves the orphan of each
+   * removed region, if there is one, and then takes the removed regions out of all scopes.
+   */
   private SortedMap<Bytes, MovedScope> moved(TableSpec table) {
     SortedMap<Bytes, MovedScope> moved = new TreeMap<>(state.homes().of(table.name()));
     for (Region region : ending) {
@@ -221,7 +238,9 @@ public final class HomeSuccession {
 
   /**
    * The scope of a receiving region after the rows of a removed region's scope have joined it. It
-   * keeps its home, gets a new epoch, and has the former homes of both scopes.
+   * keeps its home, gets a new epoch, and has the former homes of both scopes, each with the home
+   * version at which it last lost rows. The orphan's present home loses its rows now, and so
+   * becomes a former home too, unless it is also the receiving scope's home.
    */
   private MovedScope joined(MovedScope own, MovedScope orphan) {
     SortedMap<Region, Integer> former = new TreeMap<>(own.former());
@@ -243,6 +262,9 @@ public final class HomeSuccession {
    * A moved scope without any mention of the removed regions. If its home departs, it goes to the
    * heir with a new epoch. A removed region is no former home to wait for, because all other
    * regions have everything that it wrote.
+   *
+   * <p>{@code takenFrom} lists the regions whose failovers have moved the rows, the earliest first.
+   * If the new home is among them, the rows are back there, so the list ends before that region.
    */
   private MovedScope withoutEnding(TableSpec table, MovedScope moved) {
     Region home = staying(table, moved.home());

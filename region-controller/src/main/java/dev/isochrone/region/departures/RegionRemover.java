@@ -84,7 +84,11 @@ public final class RegionRemover {
                 : then(plan(state, order), plan -> isDryRun ? done(plan.preview()) : begin(plan)));
   }
 
-  /** The pending departures. Only the leader answers. */
+  /**
+   * The pending departures. Only the leader answers, because only its driver knows what they wait
+   * for. The leader answers from its own state. Any other controller, or a request for another
+   * cluster, goes through {@code confirm}.
+   */
   public CompletableFuture<Outcome<PendingRemovals>> pending(ClusterId cluster) {
     boolean canAnswer =
         controlPlane.isGlobalLeader() && controlPlane.checkCluster(cluster).isEmpty();
@@ -150,6 +154,7 @@ public final class RegionRemover {
       return done(new Plan(draft, preview(begun, List.of())));
     }
     HomeSuccession succession = HomeSuccession.ofPending(begun);
+    // The command changes nothing if this departure has begun before.
     boolean isRepeated = begun.version() == state.version();
     return calls
         .survey(directory)

@@ -217,6 +217,11 @@ public final class DirectoriesService {
   /**
    * Answers a node's request for the directory. A refusal is returned at once. Otherwise the
    * request may wait for a newer directory than the node has, and is then checked again.
+   *
+   * <p>The request also tells this controller what it may have lost. {@code known} has the node's
+   * global version and its greatest table id, and the fetch is refused if the controller's
+   * directory is older. If the controller has no directory at all, {@code hearCopy} remembers the
+   * node as one that has a copy.
    */
   private CompletableFuture<Outcome<FetchAnswer>> fetch(FetchRequest request)
       throws RefusedException {
@@ -358,6 +363,8 @@ public final class DirectoriesService {
                       state.tableSet(), request.getKnownTables(), request.getKnownVersion()));
               answer.setSameAnnex(
                   request.getKnownAnnex() == DirectoriesWire.checksumOfAnnex(state));
+              // The tables travel as changes, so the encoded state leaves them out in both cases.
+              // The core also leaves out the annex.
               state = answer.getSameAnnex() ? state.core() : state.with(TableSet.NONE);
             }
             answer.setState(ProtoBytes.toProto(STATES.encode(state)));

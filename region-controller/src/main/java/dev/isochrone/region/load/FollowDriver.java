@@ -163,7 +163,11 @@ public final class FollowDriver {
                     : propose(move, command(state, move)));
   }
 
-  /** Why a move would be refused, or would add a moved home beyond {@code SCOPES_MAX}. */
+  /**
+   * Why a move would be refused, or would add a moved home beyond {@code SCOPES_MAX}. A tenant
+   * moves without a command of the directory, so only its target is checked. Any other move is
+   * tried on a copy of the directory. A move that adds no moved home passes even above the limit.
+   */
   private Optional<Refusal> check(GlobalDirectoryState state, Move move) {
     if (move.rows().isTenant()) {
       return state.directory().homes(move.table()).contains(move.to())
@@ -222,6 +226,10 @@ public final class FollowDriver {
         });
   }
 
+  /**
+   * Proposes a move to the directory. The policy is told of it even if it is refused, so that the
+   * rows wait for another period before the next attempt.
+   */
   private CompletableFuture<Optional<Runnable>> propose(Move move, MoveHome command) {
     return controlPlane
         .submit(command)

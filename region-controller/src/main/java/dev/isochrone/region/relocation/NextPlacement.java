@@ -93,6 +93,8 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
               withTable(next, table, partOf((RelocationOrder.OfTable) order, tables.get(0), table));
         }
       }
+      // The order may not raise the number of moved keys and values above the limit. If the cluster
+      // is above it already, an order that adds none still passes.
       require(
           next.homes().countKeysAndValues()
               <= Math.max(DirectoryLimits.of(state).scopes(), state.homes().countKeysAndValues()),
@@ -105,8 +107,8 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
 
   /**
    * The part of an order that applies to a companion, a table that moves with the named one. It
-   * takes the new homes if it has the same rule, and the number of copies if the named table owns
-   * it.
+   * takes the new homes of values if it has the same rule, the new single home if it is pinned too,
+   * and the number of copies if the named table owns it.
    */
   private RelocationOrder.OfTable partOf(
       RelocationOrder.OfTable order, TableSpec named, TableSpec table) {
@@ -150,8 +152,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
       for (var each : order.homes().entrySet()) {
         Optional<Region> old = Optional.ofNullable(byValue.regions().get(each.getKey()));
         ScopePath path = new ScopePath(scopes().value(table, each.getKey()), Optional.empty(), old);
-        // If the rule changes, the rows get a scope even if they are already in that region, so
-        // that they keep their epoch.
+        // A value becomes a moved scope if its present home differs from the new one, or if the
+        // rule names another region for it from now on. In the second case the rows may be in that
+        // region already. They get a scope all the same, so that they keep their epoch.
         scopes()
             .find(table, path)
             .filter(present ->
@@ -167,6 +170,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
           table.label() + " has several homes; move its rows with 'isochrone home move'");
       Region to = order.pinned().get();
       MovedScope present = scopes().ofRuleHome(table, rule.homes().first());
+      // The scope of a pinned table belongs to the region that its rule names. So if the rows move,
+      // or the rule names another region from now on, the scope of the new region replaces the old
+      // one.
       if (!present.home().equals(to) || !rule.homes().contains(to)) {
         obsolete.add(present.scope().token());
         moved.add(moved(present, scopes().ofRuleHome(table, to).scope(), to));
@@ -232,6 +238,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
             next.homes.without(table.name(), Set.of(ofRegion)).with(List.of(present.as(value))));
   }
 
+  /**
+   * Returns the scope after its move to a region; empty if the rows have their home there already.
+   */
   private Optional<MovedScope> move(TableSpec table, ScopePath path, Region to)
       throws RefusedException {
     MovedScope present =
@@ -242,9 +251,10 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
                         RefusalCode.NO_HOME,
                         "the rule of " + table.label() + " gives these rows no home")
                     .asException());
-    // All rows of a region must not leave their domain as one scope. After the removal of another
-    // region, that region's rows would join this scope, and so cross the border without a
-    // relocation.
+    // With residency by home, the scope of all rows of a region may move only within its domain. If
+    // another region of the domain is removed later, that region's rows can join this scope, and
+    // then take its home. If that home were in another domain, they would cross the border without
+    // a relocation.
     require(
         path.scope().kind() != ScopeId.Kind.REGION
             || !table.placement().isResidentByHome()

@@ -95,9 +95,16 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   }
 
   /**
-   * Returns the time of an open commit's fence, or refuses with its obstacle.
+   * Returns the time of an open commit's fence, or refuses with its obstacle. For a sealed commit,
+   * it returns the time at which to publish it instead.
    *
-   * @param others the ids of further tables whose regions must take part
+   * <p>The fence has ended once the regions obey its home version, and no failover can revert the
+   * writes before it. The heirs of a failed or departing region may lack rows that a decided commit
+   * has applied. So such a commit waits while the cut of any failover is open, or a departure is
+   * pending.
+   *
+   * @param others the ids of further tables whose regions must take part. The gateway names tables
+   * here before it closes them, to find out whether their regions answer
    */
   public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
       GlobalDirectoryState state, String id, Set<Integer> others) {
@@ -120,7 +127,11 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     });
   }
 
-  /** The tables whose regions must pass the commit's present fence. */
+  /**
+   * The tables whose regions must pass the commit's present fence: the {@code others}, and the
+   * commit's own closed and hidden tables. After the decision, only those of its own count that
+   * {@code isFencedAfterDecision} selects.
+   */
   static List<TableSpec> fencedTables(GlobalDirectoryState state, String id, Set<Integer> others) {
     boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
     return Stream.concat(
@@ -167,6 +178,10 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     super.advance(isLeader);
   }
 
+  /**
+   * Ends each commit whose node is silent, except a decided one whose patches are still to be
+   * applied ({@code needsNode}). That one waits until another node calls {@code takeOver}.
+   */
   @Override
   protected void attemptAll(GlobalDirectoryState state) {
     contacts.keySet().retainAll(state.commits().byId().keySet());
@@ -187,6 +202,12 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
         });
   }
 
+  /**
+   * Returns the next step of a commit whose node is silent. An undecided commit is rolled back. A
+   * decided one waits for its fence, and is then sealed. The seal begins another fence, after which
+   * a later round publishes the commit. The publication carries no definitions, because the
+   * decision has stored them.
+   */
   private CompletableFuture<Outcome<CommitCommand>> end(
       GlobalDirectoryState state, String id, OpenCommit commit) {
     if (!commit.isDecided()) {
@@ -212,7 +233,11 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     return toNanos - fromNanos > SILENCE_MAX.toNanos();
   }
 
-  /** Reports the commits that have kept tables closed for long, for {@code isochrone status}. */
+  /**
+   * Reports the commits that have kept tables closed for long, for {@code isochrone status}. A
+   * commit whose fence has an obstacle is reported at an age of {@code SILENCE_MAX}, and any other
+   * one at {@code Stalls.PATIENCE}.
+   */
   private List<Stall> findLasting() {
     GlobalDirectoryState state = controlPlane.global();
     List<Stall> lasting = new ArrayList<>();
@@ -226,6 +251,11 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     return lasting;
   }
 
+  /**
+   * Describes a commit that keeps writers waiting; empty if it keeps none. Before the decision, a
+   * table counts only if transactions can't write it either: a large transaction may leave its
+   * table open to them, because they respect its stored locks.
+   */
   private static Optional<Stall> describe(
       GlobalDirectoryState state, String id, Optional<String> obstacle, Duration age) {
     List<TableSpec> tables =

@@ -108,7 +108,9 @@ final class DefinitionChanges {
 
   /**
    * Gives tables their new names and definitions. Tables name their owner and parents in their
-   * links, so a rename also updates the links of other tables, and the moved homes.
+   * links, so a rename also updates the links of other tables, and the moved homes. All changed
+   * tables are removed before any is put back, so with {@code isTransaction} two tables can swap
+   * their names. {@code names} maps the old name of each renamed table to its new one.
    */
   private GlobalDirectoryState change(GlobalDirectoryState before) throws RefusedException {
     Map<TableName, TableSpec> byOldName = new TreeMap<>();
@@ -187,6 +189,8 @@ final class DefinitionChanges {
     List<Column> columns = old.columns();
     if (!before.tables().containsKey(old.name())) {
       throw invalid(old.label() + " can't be both changed and dropped");
+    // With `isTransaction`, this command may free the name by another rename. If it does not, `put`
+    // refuses the duplicate.
     } else if (!isTransaction
         && !wanted.name().equals(old.name())
         && before.tables().containsKey(wanted.name())) {
@@ -235,6 +239,10 @@ final class DefinitionChanges {
    * Refuses a link to an owner or parent that does not exist. For changed tables and those that
    * they depend on, it also refuses a ttl or subject that is not allowed there, because these
    * remove rows without a transaction.
+   *
+   * <p>It looks at the tables that the command has created or changed ("touched"), and at those
+   * that link to a table which it has changed or dropped. A link of an untouched table is refused
+   * only if this command has taken its target away, and not if the target was missing before.
    */
   private void checkLinks(GlobalDirectoryState next) throws RefusedException {
     Delta<TableSpec> delta = Delta.between(inUse.values(), next.sqlTables().inUseById().values());
@@ -270,6 +278,10 @@ final class DefinitionChanges {
         : Optional.empty();
   }
 
+  /**
+   * Raises the home version if the command changes an existing table that can have rows. Creations,
+   * drops and undrops alone don't raise it here.
+   */
   private GlobalDirectoryState fence(GlobalDirectoryState changed) {
     boolean isFenced =
         changedInUse().stream()

@@ -308,6 +308,11 @@ public final class Caller {
     return Refusal.of(RefusalCode.NOT_PERMITTED, name() + " has " + demand.lack(call, rights));
   }
 
+  /**
+   * Returns the caller's identity and rights. They are computed again if the policy has changed,
+   * which {@code effectivePolicy} shows by returning another object, or if the result for a token
+   * has run out. The caller may then have another name, so {@code ownSession} is forgotten too.
+   */
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
   private Standing standing() {
     AccessPolicy policy = control.effectivePolicy();
@@ -322,6 +327,10 @@ public final class Caller {
     return last;
   }
 
+  /**
+   * Identifies a caller by the password of its login, which must still be the user's password.
+   * Without a login, or while access control is off, the certificate decides.
+   */
   private Standing withoutToken(AccessPolicy policy) {
     if (password.isEmpty() || !policy.isEnabled()) {
       return byCertificate(policy, Long.MAX_VALUE);
@@ -331,6 +340,12 @@ public final class Caller {
         : refused(policy, Long.MAX_VALUE, PASSWORD_CHANGED);
   }
 
+  /**
+   * Identifies a caller by its token. A valid token is verified again when it expires, and at the
+   * latest after {@code TokenVerifier.CACHED_FOR}. An invalid token refuses the caller if access
+   * control is on. If it is off, the token is ignored, and the certificate decides. In both cases
+   * the token is tried again after {@code RETRY_MILLIS}.
+   */
   private Standing byToken(AccessPolicy policy) {
     long retryMillis = control.nowMillis() + RETRY_MILLIS;
     return control

@@ -203,11 +203,17 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     }
   }
 
+  /**
+   * Writes a batch, and tells the callers that wait for its events whether they are on the disk. If
+   * the disk fails, the events stay in {@code unwritten} for the next attempt.
+   */
   private void write(AuditQueue.Batch batch) {
     boolean isWritten = false;
     try {
-      // After a failure, the waiting entries are written first. If that fails again, a change that
-      // wants to start is refused, so its `started` entry is not kept. All other events are kept.
+      // After a failure, the waiting entries are written first. If that fails again, the new events
+      // are only kept, up to UNWRITTEN_MAX. The exception is the `started` event of a change, which
+      // is the kind of event whose caller waits for `written`. That change is refused and never
+      // runs, so its event is dropped.
       boolean canWrite = !isKilled && (!isFailing || flush());
       for (AuditQueue.Item item : batch.items()) {
         boolean isKeptForRetry =
@@ -303,7 +309,11 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
         AuditEntry.ofLog(Instant.ofEpochMilli(clock.millis()), AuditEntry.REPAIR, repair));
   }
 
-  /** Returns whether all entries are on the disk. */
+  /**
+   * Returns whether all entries are on the disk. The first of a series of failures adds a record
+   * about itself, and so counts in {@code recordedFailures} too. That record warns that the {@code
+   * started} entries of this attempt stay queued, although their changes are refused.
+   */
   private boolean flush() {
     try {
       if (!isRecovered) {

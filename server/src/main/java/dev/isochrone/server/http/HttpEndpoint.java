@@ -188,8 +188,9 @@ public final class HttpEndpoint implements AutoCloseable {
     Runnable abort = () -> connection.unsafe().close(connection.voidPromise());
     CompletableFuture<Void> closed = new CompletableFuture<>();
     // The limit makes room by closing the oldest "silent" connection, normally one that has sent no
-    // byte yet. Here each connection counts as silent until it closes, because a caller can also be
-    // slow to take its answer.
+    // byte yet. A connection stops being silent when the future `spoken` completes. Here that
+    // future is `closed`, so each connection can be replaced until it closes, because a caller can
+    // also be slow to take its answer.
     if (!limit.admit(/* spoken= */ closed, closed, abort)) {
       abort.run();
       return;
@@ -311,6 +312,11 @@ public final class HttpEndpoint implements AutoCloseable {
     return config.tls().isPresent() && (session == null || isRevoked(session));
   }
 
+  /**
+   * Whether the caller may get a page that is not open. On a node, access control decides, by the
+   * caller's token or certificate. Other servers accept any caller with a certificate: the
+   * handshake has already verified it, but also lets callers without one in, for the open pages.
+   */
   private boolean isPermitted(Channel connection, HttpRequest request) {
     SSLSession session = sessionOf(connection);
     if (isDistrusted(session)) {

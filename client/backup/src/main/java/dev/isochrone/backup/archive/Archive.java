@@ -133,7 +133,9 @@ public final class Archive {
 
   /**
    * Derives the history of table changes by comparing successive catalogs. A manifest of release
-   * 0.3.0 has no stored history.
+   * 0.3.0 has no stored history. {@code unchangedUpTo} is the time up to which {@code previous} is
+   * known to have held. It is kept across catalogs that can't be read, because a change may have
+   * happened in any of those.
    */
   private SavedHistory inferHistory(Manifest manifest) throws IOException {
     SavedHistory history = SavedHistory.NONE;
@@ -165,9 +167,9 @@ public final class Archive {
   /**
    * Stores a manifest as the newest, and deletes all but the last two.
    *
-   * <p>Returns false if another process has used its number first. That process may have deleted
-   * its manifest again, so the commit also counts as failed if a manifest with a greater number
-   * exists.
+   * <p>Returns false if another process has used its number first. Creating the file does not
+   * always show that: the other process may have gone on to later numbers, and deleted its manifest
+   * with this one. So the commit also counts as failed if a manifest with a greater number exists.
    */
   public boolean commit(Manifest manifest) throws IOException {
     String name = manifestName(manifest.number());
@@ -289,7 +291,11 @@ public final class Archive {
         .findFirst();
   }
 
-  /** Matches the files that the manifest does not name, and that its writer can't add any more. */
+  /**
+   * Matches the files that the manifest does not name, and that its writer can't add any more. The
+   * writer stores a file before it commits the manifest that names it, so a file of that writer
+   * stays if it is new, or belongs to a chain that has not ended.
+   */
   private static Predicate<String> obsoleteFiles(Manifest manifest) {
     Set<String> needed = Set.copyOf(manifest.fileNames());
     return name ->

@@ -120,6 +120,8 @@ final class ErasurePlan {
                     child -> Lists.transform(schema.referencesFrom(child), Reference::parent))
                 .depthFirstPostOrder(restored));
     for (Table table : withAncestors) {
+      // Parents come before their children here. Only a restored table needs the search by later
+      // keys, and a materialized view does not, because it is emptied as a whole.
       if (restored.contains(table) && table.materialization().isEmpty()) {
         findByLaterKeys(table.spec());
       }
@@ -127,6 +129,8 @@ final class ErasurePlan {
           .anyMatch(ErasedPrefixes::cascades)) {
         cascading.add(table);
       }
+      // The rows of erased subjects are left out anyway when they are read. Their keys are needed
+      // only if indexes, children or views depend on the table.
       if (new SqlTables(schema.stored().all()).hasDependents(table.spec())) {
         findSubjects(table);
       }
@@ -245,7 +249,8 @@ final class ErasurePlan {
 
   /**
    * Computes the later key of each saved row, and leaves out the rows that were erased by it.
-   * Returns false if that is not possible for all rows.
+   * Returns false if that is not possible for all rows. It uses the table's last definition in the
+   * backup, because the columns of the later key may have been added or filled after the moment.
    */
   private boolean findByLaterKey(TableSpec table, ErasedPrefixes prefixes)
       throws IOException, FormatException {
@@ -370,7 +375,10 @@ final class ErasurePlan {
     return orphans;
   }
 
-  /** The parts of a table, even if it is not restored. */
+  /**
+   * The parts of a table, even if it is not restored. For such a table, it makes a part from each
+   * backup that has the table's rows of the moment. Those parts are only searched.
+   */
   private List<Selection.Part> savedParts(TableSpec table) {
     List<Selection.Part> saved = new ArrayList<>(partsOf(table));
     for (Backup backup : saved.isEmpty() ? backups : List.<Backup>of()) {
@@ -395,6 +403,11 @@ final class ErasurePlan {
   /**
    * Handles the restored children that still refer to erased parents. It detaches them if it can.
    * Otherwise it refuses the restore or, with a waiver, marks the foreign key as not valid.
+   *
+   * <p>An erasure can remove a parent from the history before the backup has read it. So for a
+   * valid key, a parent that the backup lacks counts as erased too. But nothing proves that it was
+   * erased, so the children are detached only if a second search, without those parents, finds the
+   * same ones.
    */
   private void checkParents(Reference reference) throws IOException, FormatException {
     Set<Key> orphans = findOrphans(reference, /* countsUnsaved= */ reference.key().isValid());

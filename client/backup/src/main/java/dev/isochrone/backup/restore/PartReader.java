@@ -68,11 +68,22 @@ final class PartReader {
     this.cipher = cipher;
   }
 
+  /**
+   * Reads one file of a part's chain. The caller goes through the files in their order, until a
+   * batch is the last one. Versions after the moment, and those that {@code older} hides, are
+   * skipped.
+   *
+   * <p>A version is left out as erased if its subject is erased, or if {@code erasedRows} covers
+   * it. A chunk, a further row with a piece of a large value, is also left out if all versions of
+   * its row are. While any version of the row stays, the chunk stays too, because that version may
+   * use it. Erased deletions are not counted.
+   */
   Batch read(Selection.Part part, String file, ErasedRows erasedRows)
       throws IOException, FormatException {
     SavedRows saved = part.backup().archive().readRows(file);
     TableSpec table = part.table().spec();
-    // A scan of the present stands for the moment as a whole, whatever the times of its rows.
+    // A multi-master table without history has no feed, so its chain is one scan of the present.
+    // That scan stands for the moment as a whole, whatever the times of its rows.
     HlcTimestamp last = part.chain().isScanOf(table) ? HlcTimestamp.MAX : moment;
     Map<Key, List<Document>> rows = new LinkedHashMap<>();
     int erased = 0;
@@ -124,6 +135,11 @@ final class PartReader {
         });
   }
 
+  /**
+   * Shows the versions of a chain whose times are in this range, without chunks. A version of an
+   * erased subject is not decrypted. The files are read until one says, by its {@code upTo}, that
+   * later files have nothing in the range.
+   */
   private void forEach(
       Selection.Part part, Chain chain, Range<HlcTimestamp> times, Consumer<Version> action)
       throws IOException, FormatException {

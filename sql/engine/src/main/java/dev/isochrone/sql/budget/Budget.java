@@ -158,7 +158,11 @@ public final class Budget implements AutoCloseable {
     return node.running.newShare();
   }
 
-  /** Whether the node, the role and the database all have so much memory left. */
+  /**
+   * Whether the node, the role and the database all have so much memory left. The node must also
+   * have at least its {@code reserveBytes} free, which running statements need for their pages and
+   * buffers.
+   */
   public boolean hasRoomFor(long bytes) {
     return node.running.freeBytes() >= Math.max(bytes, node.reserveBytes)
         && findExceeded(Limit.MEMORY, bytes).isEmpty();
@@ -202,7 +206,12 @@ public final class Budget implements AutoCloseable {
     }
   }
 
-  /** Reserves what the session keeps now, and so much more. Returns false if there is no room. */
+  /**
+   * Reserves what the session keeps now, and so much more. Returns false, and changes nothing, if
+   * there is no room: the node's memory for what sessions keep does not suffice, or the growth
+   * exceeds the limit of the role or the database. A share is rounded down to whole blocks, so the
+   * method counts the change of {@code share.bytes()}, and not {@code moreBytes}.
+   */
   public boolean tryKeep(long moreBytes) {
     long before = share.bytes();
     long wanted = keptBytes() + moreBytes;

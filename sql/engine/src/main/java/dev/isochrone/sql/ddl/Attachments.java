@@ -119,12 +119,16 @@ final class Attachments {
    * Checks a bound, and returns its {@link Part.PartitionOf#values}: the values of a list, the two
    * ends of a range with an empty text for an open end, or a modulus and a remainder. The default
    * partition has none.
+   *
+   * <p>Among the evaluated {@code values}, a null stands for an open end of a range, and for SQL's
+   * NULL in a list.
    */
   private static List<String> valuesOf(
       Edit edit, Table parent, Table table, PartitionClause.Bound bound) {
     PartitionMap map = parent.partitionMap();
     Strategy strategy = parent.partitionBy().strategy();
-    // A bound without a strategy is DEFAULT, which HASH does not allow.
+    // Refuses a bound of another strategy than the parent's. A bound without a strategy is DEFAULT,
+    // which only HASH does not allow.
     if (bound.strategy().map(own -> own != strategy).orElse(strategy == Strategy.HASH)) {
       throw SqlState.INVALID_TABLE_DEFINITION
           .error(
@@ -163,6 +167,7 @@ final class Attachments {
     if (!values.isEmpty()) {
       checkNotEmpty(strategy, map.type(), values, table);
     }
+    // A second default partition overlaps the first one.
     Optional<Table> rival = values.isEmpty() ? map.fallback() : map.overlapping(values);
     if (rival.isPresent()) {
       throw SqlState.INVALID_OBJECT_DEFINITION
@@ -265,6 +270,9 @@ final class Attachments {
     Index parent = (Index) view.relation(Definition.Kind.INDEX, parentName);
     Index index = (Index) view.relation(Definition.Kind.INDEX, name);
     EditRights.requireAlterable(view, parent.table().object());
+    // The index must be on a partition of the parent's table, and must stand for some index of the
+    // parent (else `parentOid` is 0). The partition's index that stands for the named parent index
+    // must have the same shape as this one.
     if (!parent.table().partitions().contains(index.table())
         || Counterparts.parentOid(index.table(), index.definition()) == 0
         || Counterparts.of(parent, index.table())

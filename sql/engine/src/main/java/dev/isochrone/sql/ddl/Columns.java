@@ -134,7 +134,9 @@ final class Columns {
 
   /**
    * Adds a column without writing any row. If its default is not volatile, the value is stored in
-   * the definition, and rows that lack the field show it. For other defaults, see {@link #fill}.
+   * the definition, as the column's {@code missing} value, and rows that lack the field show it.
+   * For other defaults, see {@link #fill}. {@code NOT NULL} is set here only if that value is not
+   * null, because only then are all existing rows known to satisfy it.
    */
   static void add(Edit edit, Table table, Definition.Column written) {
     addPlain(edit, table, written.name(), edit.resolver().type(written.type()));
@@ -243,6 +245,8 @@ final class Columns {
   static void dropNotNull(Edit edit, Table table, String name) {
     SqlColumn column = get(table, name);
     checkNoIdentity(table, column);
+    // The column must be neither in the declared primary key nor in the key under which the rows
+    // are stored.
     if (table
             .definition()
             .primaryKey()
@@ -300,13 +304,18 @@ final class Columns {
     boolean isKept = keepsValues(edit, old, set);
     checkRetypable(edit, table, old, type, isKept);
     SqlColumn column = old.withType(type);
-    // An expression of an index may give other results for the same value in another type.
+    // The definition alone changes if the stored values stay, and the indexes stay too. An
+    // expression or predicate of an index may give other results for the same value in another
+    // type. So if one of them reads the column, the table is rewritten, unless only the type's
+    // modifier changes, as from varchar(10) to varchar(20).
     if (isKept && (old.type().is(type) || !IndexShapes.isRead(edit, table, old))) {
       edit.change(table, each -> each.with(column));
     } else {
       int at = table.position(old.number());
-      // Whether a restore can derive the new values from the old ones, by way of their text.
-      // Otherwise the rewrite is told that the field gets computed values.
+      // A restore of a backup from before the rewrite must leave out the rows that were erased
+      // after it, and so must find them by their new values. It can derive those from the old
+      // values, by way of their text, if `isDerivable`. Otherwise the rewrite records that the
+      // field has computed values, by which a restore can't find rows.
       boolean isDerivable =
           isSameValue(source, old, edit, type)
               && convertsAsText(old.type())
@@ -338,7 +347,11 @@ final class Columns {
     return operand instanceof Expr.Name name && name.parts().equals(List.of(column.name()));
   }
 
-  /** The foreign keys whose rows may match no more after a change of type. */
+  /**
+   * The foreign keys whose rows may match no more after a change of type. There are none if the
+   * stored values stay, and the old and the new type are compared and stored alike, such as {@code
+   * varchar} and {@code text}. Otherwise they are all foreign keys of the column.
+   */
   static List<Reference> keysAtRisk(Edit edit, Table table, Alteration.SetType set) {
     SqlColumn old = get(table, set.column());
     return keepsValues(edit, old, set)
@@ -366,7 +379,12 @@ final class Columns {
             .isPresent();
   }
 
-  /** Whether every stored value, key and index entry stays as it is. */
+  /**
+   * Whether every stored value, key and index entry stays as it is. The collation must stay,
+   * because it orders the keys. Then that holds for the same type, for a {@code varchar(n)} whose
+   * limit does not shrink, and for a cast that only relabels the value. Casts from and to {@code
+   * char(n)} ({@code BPCHAR}), whose values are padded with spaces, never count as that.
+   */
   private static boolean keepsValues(Type from, Type to, Cast cast) {
     if (!from.collation().equals(to.collation())) {
       return false;

@@ -104,7 +104,12 @@ final class Constraints {
     return reference;
   }
 
-  /** Finds an index that can become a constraint. */
+  /**
+   * Finds an index that can become a constraint. It must be unique, and have only plain columns in
+   * their default order (an {@code order} of 0), without a predicate or included columns. It may
+   * treat nulls as equal or not, so both shapes are given the same setting before they are
+   * compared.
+   */
   static Index adoptable(Table table, String name) {
     Index index =
         table.allIndexes().stream()
@@ -195,7 +200,11 @@ final class Constraints {
     return numbers;
   }
 
-  /** Checks the rows of a foreign key again, after one of its columns has got another type. */
+  /**
+   * Checks the rows of a foreign key again, after one of its columns has got another type. Adding
+   * the key once more does that: in an existing table, {@code edit.add} marks it as not valid, and
+   * plans a validation if it was valid.
+   */
   static void recheck(Edit edit, Reference before) {
     Table child = edit.current(before.child());
     checkTypes(edit, new Reference(child, before.key(), edit.current(before.parent())));
@@ -203,6 +212,11 @@ final class Constraints {
     edit.add(child, before.key());
   }
 
+  /**
+   * Refuses a key whose columns can't refer to their parent columns. If an implicit cast leads from
+   * the child's type to the parent's, the key is reported as not supported, and otherwise as a
+   * mismatch of types.
+   */
   private static void checkTypes(Edit edit, Reference reference) {
     if (reference.mixesPadding()) {
       FormatChecks.require(
@@ -241,8 +255,9 @@ final class Constraints {
   }
 
   /**
-   * Refuses a key that would close a cycle of {@code home_of}. Rows that take their homes from each
-   * other would never come to rest.
+   * Refuses a key that would close a cycle of {@code home_of}. Such a key makes each child row take
+   * the home of its parent, so the parent must not take its own homes from the child's table,
+   * directly or not. Rows that take their homes from each other would never come to rest.
    */
   private static void checkHomes(Edit edit, Reference reference) {
     if (reference.givesHome()

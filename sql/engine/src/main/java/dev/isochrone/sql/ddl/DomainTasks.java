@@ -131,7 +131,9 @@ public final class DomainTasks {
 
   /**
    * Whether a foreign key leads to a global table with uncommitted rows or entries, which only this
-   * node has so far.
+   * node has so far. That is so if the transaction's statements have written the parent, or if all
+   * rows of the parent or of one of its indexes are private to the transaction ({@code
+   * hasAllRows}).
    */
   private static boolean hasPrivateParents(Workspace workspace, Part part) {
     return part instanceof Part.ForeignKey key
@@ -191,6 +193,12 @@ public final class DomainTasks {
         || table.border().domainOf(table.spec()).isPresent();
   }
 
+  /**
+   * Repeats the gateway's rewrite for the rows of this domain. If the domain could have no rows of
+   * the table before, the new table is just empty. A conversion that replaces only nulls is a
+   * column's default, and is bound like one, with the search path {@code public} instead of the
+   * session's.
+   */
   private void rewrite(Table before, Table after, Task task) {
     if (!mayHaveRows(before)) {
       context.workspace().clear(after);
@@ -216,8 +224,9 @@ public final class DomainTasks {
   }
 
   /**
-   * Validates this domain's rows. A delegate can't see parents that the gateway has not committed,
-   * so it then refuses any row that needs a parent.
+   * Validates this domain's rows. The task's arguments are the number of the part, the number of a
+   * column that must not be null or else 0, and {@code hasPrivateParents}. A delegate can't see
+   * parents that the gateway has not committed, so it then refuses any row that needs a parent.
    */
   private void checkRows(Table table, Task task, TableReader reader) {
     Part part =

@@ -239,6 +239,7 @@ final class Edit {
    * stored name, and still has the id of that original.
    */
   void put(TableSpec spec, ObjectDefinition definition) {
+    // Refuses a change of a table that a restore is still filling.
     if (spec.attributes()
         .isBeingRestored()) { // The restore would take this definition for its own.
       schema().table(spec.name()).ifPresent(Table::checkRestored);
@@ -261,7 +262,8 @@ final class Edit {
       GeneratedColumns.check(spec, table);
       body = isCopy ? withoutLinks(table) : table;
     }
-    // A table keeps the default collation under which it was first defined.
+    // A table keeps the default collation under which it was first defined. So a definition without
+    // an id, which is stored for the first time, records the present default of its database.
     ObjectDefinition collated =
         (definition.id() == 0
                 && definition.hasDefaultCollation()
@@ -303,7 +305,9 @@ final class Edit {
 
   /**
    * Makes sure that a table has an id by which other definitions can refer to it. A table that was
-   * created outside SQL has none until its definition is stored.
+   * created outside SQL has none until its definition is stored, and a copy has the id of its
+   * original. In both cases the id does not lead back to this table, and storing its definition
+   * unchanged gives it one.
    */
   Table adopt(Table table) {
     return schema()

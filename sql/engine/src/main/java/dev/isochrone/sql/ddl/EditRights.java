@@ -41,6 +41,16 @@ import java.util.stream.Stream;
  * name, and has no rights from it.
  */
 record EditRights(Edit edit, Actor actor, Schema before) {
+  /**
+   * Throws unless the session's role may make all changes of the draft. The check ends in one of
+   * two ways:
+   * <ul>
+   * <li>Usually the engine requires grants for the unowned changes itself, and then vouches for all
+   * objects of the draft.
+   * <li>A plain caller with unowned changes is left to the store, and nothing is vouched for. A
+   * plain caller is the user who has logged in, if {@code CREATE ROLE} has not made that user.
+   * </ul>
+   */
   static void check(Edit edit) {
     Draft draft = edit.draft();
     if (draft.isEmpty()) {
@@ -60,8 +70,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         (actor.isSuperuser() || edit.isAuthorized())
             ? List.of()
             : new EditRights(edit, actor, draft.basis()).findUnowned(former);
-    // A caller that CREATE ROLE has not made is left to the store's check of its grants. That is
-    // not possible if an object has a real owner, or the store has been told to skip that check.
+    // The store checks a plain caller's grants. That is not possible if an object of the draft has
+    // a real owner, or if this connection has already vouched for one, because the store then skips
+    // its check.
     if (!unowned.isEmpty()
         && actor.isPlainCaller()
         && all.stream()
@@ -76,7 +87,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
 
   /**
    * Checks the right to alter a table, for a statement that works on its rows and may not change
-   * its definition at all.
+   * its definition at all. The owner may do so, and a reserved object refuses every other role.
+   * Otherwise grants decide. The engine checks them here if the store would not: the store checks
+   * only the caller's grants, and only for a table that is not vouched for.
    */
   static void requireAlterable(Edit edit, SqlObject object) {
     Actor actor = edit.authority().current();
@@ -107,7 +120,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
 
   /**
    * Whether only its owner may change an object. A caller with a mere grant could otherwise get
-   * around row security, change a role, or have its own code run with the owner's rights.
+   * around row security, change a role, or have its own code run with the owner's rights. So an
+   * object is reserved if it has row security, if it is a role, or if it runs with the rights of an
+   * owner whose rights the actor does not have already.
    */
   private static boolean isReserved(Actor actor, Schema schema, SqlObject object) {
     // A view runs with the rights of the views and policies that read it, so it is reserved if any
@@ -205,6 +220,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
               ? Guarded.around(before, old)
               : Guarded.of(before, database));
     }
+    // The object is changed, not dropped. Another role than the owner may change only a table, and
+    // must keep its columns, all its parts (indexes, constraints, triggers), and everything outside
+    // of the table's own definition.
     if (!(old.definition().body() instanceof TableDefinition was
             && next.definition().body() instanceof TableDefinition now)
         || !old.definition().with(now).equals(next.definition())
@@ -221,13 +239,29 @@ record EditRights(Edit edit, Actor actor, Schema before) {
             && actor.holds(subject, Privilege.TRIGGER));
   }
 
+  /**
+   * Whether a privilege permits adding an object. {@code definition().owner()} is not a role, but
+   * the table to which an index or the sequence of a column belongs. Such an object needs the
+   * ownership of that table.
+   */
   private boolean canAdd(SqlObject object) {
     return object.definition().owner().isPresent()
         ? actor.owns(Guarded.of(subject(edit.schema(), object)))
         : canCreate(object.spec().name(), object.definition().body());
   }
 
-  /** Whether a privilege permits a new object. */
+  /**
+   * Whether a privilege permits a new object. What it takes depends on the object:
+   * <ul>
+   * <li>The record of a database needs {@code CREATEDB}. If it records a drop, or describes the
+   * default database, it needs the ownership of that database instead.
+   * <li>An object in another database than the session's is the copy of a template's object, and
+   * needs the ownership of that database.
+   * <li>An object in an existing schema needs {@code CREATE} on the schema. The record of that
+   * schema itself needs the schema's ownership.
+   * <li>If the schema does not exist yet, the object needs {@code CREATE} on the database.
+   * </ul>
+   */
   boolean canCreate(TableName name, ObjectDefinition.Body body) {
     Database database = before.databaseOf(name);
     Guarded parent = Guarded.of(before, database);

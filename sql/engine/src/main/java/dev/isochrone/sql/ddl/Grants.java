@@ -76,6 +76,8 @@ record Grants(Edit edit, AclChange change) {
   /** Applies the statement to the access lists of one object and of its columns. */
   private void apply(Guarded object) {
     Actor actor = edit.authority().current();
+    // A role that neither owns the object, nor has or may grant any privilege on it or on a column,
+    // gets an error. Any other role only gets a warning for what it may not grant.
     if (!actor.owns(object)
         && object.kind().privileges().stream()
             .noneMatch(each ->
@@ -95,6 +97,8 @@ record Grants(Edit edit, AclChange change) {
         columns.put(number, changed(object, own, own, each.privilege()));
       }
     }
+    // A revocation may have taken a grant option on which further grants rest. A column's grants
+    // may also rest on the grant options of its table, so the table's list is settled first.
     Acl rooted = requireRooted(acl, acl.rootedAt(object.owner()));
     Protection next =
         rooted.equals(object.acl()) ? object.protection() : object.protection().with(rooted);
@@ -159,7 +163,10 @@ record Grants(Edit edit, AclChange change) {
     return grantor.map(role -> changed(acl, role, privilege)).orElse(acl);
   }
 
-  /** Returns the privileges that the statement names. If it names none, it means {@code ALL}. */
+  /**
+   * Returns the privileges that the statement names. If it names none, it means {@code ALL}. {@code
+   * MAINTAIN} on a table is accepted and left out, with a warning if it is granted.
+   */
   private List<Granted> privileges(Securable kind) {
     List<Granted> named = new ArrayList<>(change.privileges());
     if (kind == Securable.TABLE

@@ -150,7 +150,9 @@ final class IndexShapes {
         StoredTexts.bind(
             edit, table, table.fields(), key.expr(), Types.UNKNOWN, "index expressions");
     // COLLATE "C" changes nothing for a column that sorts by code points anyway. That column stays
-    // a plain key, which foreign keys can refer to.
+    // a plain key, which foreign keys can refer to. So this holds if the key is a column with such
+    // a COLLATE, and the column sorts the same way without it, by its own collation or by the
+    // table's default.
     boolean isNeedlessC =
         key.expr() instanceof Expr.Collate collate
             && collate.operand() instanceof Expr.Name

@@ -43,7 +43,8 @@ record Localities(TableOptions options) {
   /**
    * Whether {@code ALTER} needs this class: the options set a locality, change the homes of a table
    * that has one, or name a home column outside the primary key. Only a locality can have such a
-   * home column.
+   * home column. The last case does not apply to a table whose stored key ends with a hidden random
+   * UUID ({@code hasHiddenKey}).
    */
   boolean concerns(Table table) {
     return options.hasLocality()
@@ -59,7 +60,9 @@ record Localities(TableOptions options) {
 
   /**
    * Returns the steps of the change. A rewrite can't add or drop columns, so the hidden home column
-   * is added in a step before it, or dropped in a step afterwards.
+   * is added in a step before it, or dropped in a step afterwards. The table needs that column if
+   * it is spread, and has no visible home column: neither one that the options name, nor one that
+   * names its homes already.
    */
   List<Consumer<Edit>> steps(Edit view, Table table) {
     check(view, table);
@@ -162,6 +165,14 @@ record Localities(TableOptions options) {
         0);
   }
 
+  /**
+   * Plans the rewrite that gives a table its locality. The anchor is the {@code arbiter} of the
+   * options, or else the present anchor; if that is no longer among the homes, it is the first
+   * home. If rows may get other homes, the table must have no children that take their homes from
+   * it.
+   *
+   * @param name the home column
+   */
   private void spread(Edit edit, Table table, String name, boolean isHidden) {
     SqlColumn column = Columns.get(table, name);
     if (!column.type().is(Types.TEXT) && !column.type().is(Types.VARCHAR)) {
@@ -217,13 +228,20 @@ record Localities(TableOptions options) {
         .toList();
   }
 
-  /** Whether no row needs another home under the next locality. */
+  /**
+   * Whether no row needs another home under the next locality. The kind and the home column must
+   * stay. Giving up {@code home_of} moves no row, but taking homes from another parent column does.
+   */
   private static boolean keepsHomes(Locality old, Locality next) {
     return old.isGlobal() == next.isGlobal()
         && old.column() == next.column()
         && (!next.isInherited() || old.parentColumn() == next.parentColumn());
   }
 
+  /**
+   * The table from which this one takes its homes: the parent of a valid foreign key of the {@code
+   * home_of} column, to another table with homes by row. Throws if there is none.
+   */
   private static Table parentOf(Edit edit, Table table) {
     return Reference.ofHomes(edit.schema(), table)
         .or(() -> Reference.homeKey(edit.schema(), table).filter(first -> first.key().isValid()))
@@ -256,6 +274,9 @@ record Localities(TableOptions options) {
    * needs. Normally the primary key is the stored key of the rows, and has no entries ({@code
    * isKey}). It needs entries if it can't be the stored key, or if it needs claims to stay unique
    * across homes.
+   *
+   * <p>If it needs entries and has none, they are created. If it needs none, the entries that it
+   * has so far are dropped, and it becomes the stored key again.
    */
   static TableDefinition fitKey(Edit edit, Table table, TableDefinition next, Placement placement) {
     Optional<Part.Indexed> key = next.primaryKey();

@@ -59,6 +59,12 @@ final class TriggerDefinitions {
     return statement instanceof Definition.RenameTrigger ? "ALTER TRIGGER" : "COMMENT";
   }
 
+  /**
+   * Creates a trigger. {@code OR REPLACE} gives it the number of the former trigger of that name,
+   * unless that is a constraint trigger, which can't be replaced. The trigger's {@code columns} are
+   * all those on which it depends: the columns of {@code UPDATE OF} ({@code updated}), and those
+   * that its condition reads.
+   */
   private static void create(Edit edit, Definition.CreateTrigger create) {
     requireLevel(edit);
     if (edit.resolver().relation(create.table()) instanceof View) {
@@ -154,6 +160,8 @@ final class TriggerDefinitions {
   }
 
   private static void drop(Edit edit, Definition.DropTrigger drop) {
+    // With IF EXISTS, a missing table is skipped like a missing trigger. Without it, `edit.table`
+    // throws.
     Optional<Table> table =
         (drop.ifExists()
                 && edit.resolver().find(drop.table()).filter(Table.class::isInstance).isEmpty())
@@ -166,6 +174,10 @@ final class TriggerDefinitions {
             () -> edit.skipIf(drop.ifExists(), undefined(drop.table().name(), drop.name())));
   }
 
+  /**
+   * Runs {@code ENABLE TRIGGER} and {@code DISABLE TRIGGER}, for the named trigger, or for all
+   * triggers of the table if the statement names none.
+   */
   static void setMode(Edit edit, Table table, Alteration.SetTriggers set) {
     TableDefinition next =
         set.withForeignKeys() ? withForeignKeys(edit, table, set.mode()) : table.definition();

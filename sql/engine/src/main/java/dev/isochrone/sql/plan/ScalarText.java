@@ -109,6 +109,11 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return isPretty && own.compareTo(around) >= 0 ? text : "(" + text + ")";
   }
 
+  /**
+   * Prints a literal with a cast to its type. The cast is left out if the bare text parses to the
+   * same type: for a boolean, an {@code integer}, and a {@code numeric} with a decimal point. A
+   * negative number is quoted and cast, because its minus would parse as an operator.
+   */
   private String constant(Type type, @Nullable Object value) {
     if (value instanceof Boolean) {
       return value.toString();
@@ -128,6 +133,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
    */
   private String conversion(Conversion conversion, Level around) {
     Scalar operand = conversion.operand();
+    // A conversion that changes only the collation is a COLLATE, and shows only if it was written.
     if (!conversion.type().equals(operand.type())
         && conversion.type().withoutCollation().equals(operand.type().withoutCollation())) {
       Collation collation = conversion.type().rules();
@@ -149,6 +155,12 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return (isPretty ? text : "(" + text + ")") + "::" + typeName(conversion.type());
   }
 
+  /**
+   * Prints a call as a keyword, a function, a prefix operator or an infix operator. Arithmetic
+   * associates to the left. So the left operand may bind as loosely as the operator itself, and the
+   * right one must bind more tightly: {@code a - b - c}, but {@code a - (b - c)}. The operands of
+   * any other operator must be atoms.
+   */
   private String call(String name, List<Scalar> operands, Level around) {
     if (operands.isEmpty() && KEYWORDS.contains(name)) {
       return name.toUpperCase(Locale.ROOT);
@@ -233,6 +245,10 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return row.fields().get(((Long) requireNonNull(position.value())).intValue()).name();
   }
 
+  /**
+   * Prints a {@code CASE}. The operands are pairs of a condition and its result, followed by the
+   * result of {@code ELSE}.
+   */
   private String cases(List<Scalar> operands) {
     StringBuilder text = new StringBuilder("CASE");
     for (int i = 0; i + 1 < operands.size(); i += 2) {

@@ -119,6 +119,12 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
         : Stream.empty();
   }
 
+  /**
+   * Returns the definitions after some stored tables were removed and added; a changed table is in
+   * both groups. It takes out all affected objects, and decodes those that remain again, together
+   * with the added ones, pass by pass. All tables that share a first OID are affected together, so
+   * {@code oids} need not know the others.
+   */
   Definitions with(Delta<TableSpec> delta) {
     SharedMap<Long, Decoded> next = byRank;
     Map<Long, TableSpec> due = findAffected(delta);
@@ -231,6 +237,15 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
             object, TypeDefinition.typeOf(object), Set.copyOf(usedIds), Map.copyOf(usedTypes)));
   }
 
+  /**
+   * Decodes a table's definition, and notes in {@code usedTypes} what the id of each of its types
+   * means now. A table that was created outside SQL has no definition, and is described by its key
+   * and declared columns.
+   *
+   * <p>A column whose type is not found is decoded as text, and then gets the type of its stored
+   * field, so that it stays readable. Columns that were declared outside SQL since the definition
+   * was stored are appended.
+   */
   private ObjectDefinition read(TableSpec spec, Map<Long, Optional<Type>> usedTypes)
       throws FormatException {
     if (!spec.attributes().hasDefinition()) {

@@ -153,10 +153,14 @@ final class CopyIn {
   }
 
   /**
-   * Inserts the batch, or holds it back in {@code ahead}. Holding back can begin only with the
-   * first batch, and not if the rows must be written one by one ("stepwise") so that triggers or
-   * functions see the earlier ones. It ends when the rows exceed the limits of an ordinary
-   * transaction, which are then lifted, or when they have too many bytes.
+   * Inserts the batch, or holds it back in {@code ahead}. {@code room} is how many more rows the
+   * table can take within the limits of an ordinary transaction; it is empty if lifting these
+   * limits would change nothing, and then nothing is held back.
+   *
+   * <p>Holding back can begin only with the first batch ({@code rows == batch.size()}), and not if
+   * the rows must be written one by one ("stepwise") so that triggers or functions see the earlier
+   * ones. It ends when the rows exceed the limits of an ordinary transaction, which are then
+   * lifted, or when they have too many bytes.
    */
   private void onBatchFull() {
     OptionalLong room = context.transaction().table(table.spec()).rowsLeft();
@@ -245,6 +249,8 @@ final class CopyIn {
       }
       String text = fields.get(index);
       Object parsed = line.values().get(index);
+      // A value that `linesAhead` has not parsed is null, and is parsed here. A null text is SQL's
+      // NULL.
       return (text == null || parsed != null) ? parsed : column.type().parse(text, context);
     });
   }
@@ -255,10 +261,12 @@ final class CopyIn {
         || data.readInt(4) >>> 16 != 0) {
       throw SqlState.BAD_COPY_FILE_FORMAT.error("COPY file signature not recognized");
     }
+    // Skips the header's extension, which begins with its length.
     data.readBytes(data.readInt(4));
   }
 
   private boolean readBinary(CopyData data) {
+    // A row begins with its number of fields. -1 marks the end, and so does the end of the data.
     int count = data.peek() == CopyData.END ? -1 : data.readInt(2);
     if (count == -1) {
       if (data.peek() != CopyData.END) {

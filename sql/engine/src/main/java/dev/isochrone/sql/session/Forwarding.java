@@ -59,7 +59,9 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
   }
 
   /**
-   * Runs a statement at another node if possible, or else here. The caller must have announced the
+   * Runs a statement at another node if possible, or else here. It tries the statement's home
+   * first, then the leader of this region, and then {@code here}. Each attempt either throws {@code
+   * Answered}, which ends the others, or has had no effect. The caller must have announced the
    * statement with {@code TransactionBlocks.onQuery}.
    */
   Output run(
@@ -80,9 +82,15 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
 
   /**
    * Offers a short query to the node that leads this region's partitions. Runs the query here if it
-   * does not qualify, or if that node does not answer it. A query qualifies only if it reads
-   * strongly, and if its plan's {@code travel}, which all sessions share, finds the attempt
-   * worthwhile.
+   * does not qualify, or if that node does not answer it. A query qualifies if it is faster at that
+   * node, its text is portable, and:
+   * <ul>
+   * <li>its plan's {@code travel}, which all sessions share, finds the attempt worthwhile: the
+   * query looks up rows with several requests, has no side effects, and was not handed back in the
+   * last 10 seconds;
+   * <li>it reads strongly. Neither the transaction ({@code readsPresent}) nor the option {@code
+   * consistency} of its tables ({@code tableLevel}) chooses a weaker read.
+   * </ul>
    */
   private Output runInRegion(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
@@ -93,6 +101,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
         && prepared.command().tableLevel(store).isEmpty()
         && isPortable(prepared)) {
       send(store.region(), prepared, parameters, rowsMax);
+      // `send` has not thrown, so the leader has not answered the query.
       prepared.travel().onHandedBack(context.engine().ticker());
     }
     return here.get();
@@ -108,9 +117,13 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
   }
 
   /**
-   * Sends the statement to its only home, if it has one. If the plan does not tell the home, the
-   * statement begins here, and a listener sends it once a search for its rows points to another
-   * region. {@code EXPLAIN} is never sent, but a plain one gets a line about forwarding.
+   * Sends the statement to its only home, if it has one: the one other region that has all that the
+   * statement needs. If the plan does not tell the home, the statement begins here, and a listener
+   * sends it once a search for its rows points to another region. If the home runs it, {@code
+   * Answered} is thrown out of the middle of the local run, and {@code accept} rolls that run back.
+   * Otherwise the local run just goes on.
+   *
+   * <p>{@code EXPLAIN} is never sent, but a plain one gets a line about forwarding.
    */
   private Output runAtHome(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
@@ -206,6 +219,9 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
         context
             .store()
             .forward(home, statement, prepared.command().isWrite(), context::checkCancelled);
+    // An empty Optional means that nothing was sent, and an answer of no bytes that the statement
+    // was handed back. If a write gets no answer at all, `forward` has thrown SQLSTATE 40003, so
+    // the write does not run a second time here.
     if (answer.isPresent()) {
       if (!home.equals(context.store().region())) {
         transactions.onRoundTrip();

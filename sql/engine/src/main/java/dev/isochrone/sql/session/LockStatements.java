@@ -120,9 +120,10 @@ final class LockStatements {
         mode == LockMode.ACCESS_SHARE
             ? Privilege.SELECT
             : mode == LockMode.ROW_EXCLUSIVE ? Privilege.INSERT : Privilege.UPDATE;
-    // The check is skipped for the connection's own user if that has no SQL privilege on the table,
-    // and the engine has not taken over the table's checks (vouched for it). The store then checks
-    // the user's grants instead.
+    // If the role is the connection's own user, has no SQL privilege at all on the table, and the
+    // engine has not taken over the table's checks (vouched for it), this check is skipped. The
+    // store then checks the user's grants instead, in `admit`. In every other case the engine
+    // checks the privileges.
     if (!actor.isCaller()
         || context.store().access().isVouchedFor(table.spec())
         || Stream.of(Privilege.values()).anyMatch(each -> actor.holds(Guarded.of(table), each))) {
@@ -135,8 +136,9 @@ final class LockStatements {
   }
 
   /**
-   * Locks a table, or all tables that a view uses. A temporary or new table needs no lock, because
-   * no other session knows it.
+   * Locks a table, or all tables that a view uses; the keys of {@code view.widths()} are the OIDs
+   * of the relations that it reads. A temporary or new table needs no lock, because no other
+   * session knows it.
    */
   private static void lockRelation(Relation relation, Control.Lock lock, Context context) {
     if (relation instanceof View view) {

@@ -228,7 +228,8 @@ public final class Memory {
 
     /**
      * Whether the account's part should spill. It should once it has half of the work memory that
-     * the other parts leave, and at least 1/256 of all. It also should if it has over a block, and
+     * the other parts leave, and at least 1/256 of all. With 32 MiB, a part that is alone spills at
+     * 16 MiB, and one beside 16 MiB of others at 8 MiB. It also should if it has over a block, and
      * the node, role or database is short of memory.
      */
     public boolean isFull() {

@@ -142,7 +142,10 @@ final class UnsentRows {
     return bases.find(key, Scratch.NEWEST).flatMap(Write::document).map(row -> row.as(Basis.class));
   }
 
-  /** Fails if a row has siblings, of which the statement has seen only one. */
+  /**
+   * Fails if a row has siblings, of which the statement has seen only one. A row passes once {@code
+   * keepSibling} has chosen among them.
+   */
   void checkSettled(List<Write> writes) {
     if (writes.stream()
         .anyMatch(write ->
@@ -164,7 +167,8 @@ final class UnsentRows {
 
   /**
    * Refuses to change a counter by deleting its row and inserting it again. The two writes would
-   * commit as one difference, so two concurrent resets from 100 to 0 would give -100.
+   * commit as one difference, so two concurrent resets from 100 to 0 would give -100. The insert is
+   * accepted if each counter of the row that was read is 0, or gets the same value again.
    */
   private void checkNoReset(TableSpec table, Write write) {
     boolean isDeleted =
@@ -211,7 +215,12 @@ final class UnsentRows {
     return found.isPresent();
   }
 
-  /** Fails with 40001 if another transaction has taken the key of a new row. */
+  /**
+   * Fails with 40001 if another transaction has taken the key of a new row. A commit of several
+   * batches calls this before it sends any, so that it does not fail half-way. It checks the rows
+   * that were read and found absent. A row without a basis was never read, such as one with a
+   * random key, and is not checked.
+   */
   void checkNewKeys(Table table) {
     Iterator<Key> puts = Iterators.transform(changes(), Write::key);
     Iterators.partition(
@@ -232,7 +241,8 @@ final class UnsentRows {
   }
 
   /**
-   * The writes for the commit.
+   * The writes for the commit. The commit sends the batches that only delete after all others, so
+   * that a row whose key changes is never lost.
    *
    * @param onlyDelete chooses the batches that only delete, or the others
    * @param isOnlyBatch whether the commit is one write, which may fail if a row has changed
@@ -282,7 +292,9 @@ final class UnsentRows {
 
   /**
    * Builds the write for a row. A new row must still be absent. An existing row must be unchanged
-   * if this batch is the whole commit; otherwise it only has to exist.
+   * if this batch is the whole commit, because a failure then leaves nothing written. In a commit
+   * of several batches, the others may be written already, so the row only has to exist. The write
+   * has either the patch or the whole document, and a deletion has neither.
    */
   private RowWrite toWrite(Table table, Write row, boolean isOnlyBatch) {
     TableSpec spec = table.spec();
@@ -315,7 +327,8 @@ final class UnsentRows {
 
   /**
    * Whether a merging row must be sent whole. In a table without declared columns, an absent field
-   * differs from a null, and no patch can remove a field or add a null.
+   * differs from a null, and no patch can remove a field or add a null. So such a row is sent whole
+   * if it loses a field, or gains a field whose value is null.
    */
   private static boolean needsPut(TableSpec table, Optional<Document> before, Document after) {
     Map<String, Value> old = before.orElse(Document.EMPTY).fields();

@@ -99,6 +99,11 @@ public final class RowHomes {
         : value;
   }
 
+  /**
+   * Makes sure that the cache has the homes of these children's parents, as far as the parents
+   * exist, and returns the cache of this foreign key. It takes them from the scan if there was one,
+   * and looks up the rest.
+   */
   @CanIgnoreReturnValue
   private Map<List<Object>, String> readParents(
       Reference reference, List<@Nullable Object[]> children) {
@@ -128,8 +133,9 @@ public final class RowHomes {
   }
 
   /**
-   * Gives children the homes of their parents. A child without a parent keeps its home, and is
-   * noted as a possible stray.
+   * Gives children the homes of their parents. A child whose parent is missing keeps its home, and
+   * is noted as a possible stray, because that parent may still come, in any home. A child with a
+   * null in its key ({@code values} is empty) needs no parent, and just keeps its home.
    *
    * <p>A child also keeps its home if the parent's home is not among the homes of the child's
    * table, which can happen without a valid foreign key. That exception does not apply if the key
@@ -163,6 +169,7 @@ public final class RowHomes {
     int at = table.homePosition();
     Object wanted = homeNamed(table, after[at]);
     place(table, Collections.singletonList(after));
+    // The update has asked for a new home, and has not got it.
     if (wanted != null
         && !wanted.equals(before[at])
         && !wanted.equals(after[at])
@@ -178,6 +185,9 @@ public final class RowHomes {
     Reference.homeKey(context.schema(), table).ifPresent(key -> readParents(key, rows));
   }
 
+  /**
+   * Whether an edit changes the home column, or the column of {@code home_of} if the table has one.
+   */
   private static boolean mayMove(Table table, RowEdit edit) {
     return table.locality().isPresent()
         && edit.affects(
@@ -211,6 +221,10 @@ public final class RowHomes {
     }
   }
 
+  /**
+   * Notes both homes of each row that moves, and the homes of the parents that are removed or
+   * added.
+   */
   private void noteStrays(Table table, List<RowEdit> edits) {
     for (RowEdit edit : edits) {
       if (edit.before() != null && edit.after() != null && edit.isMove()) {
@@ -268,7 +282,8 @@ public final class RowHomes {
 
   /**
    * Checks a row whose key another interface, such as gRPC, has chosen. The key must begin with the
-   * home of the row's parent.
+   * home of the row's parent. {@code inherit} puts that home into the row's home column, while
+   * {@code HomeKeys.homeOf} reads the home from the row's given key, so the two can be compared.
    */
   void checkGiven(Table table, @Nullable Object[] row) {
     if (table.parentPosition().isPresent()) {
@@ -298,7 +313,8 @@ public final class RowHomes {
   /**
    * A hint with the statement that makes all regions homes of this table. The statement alters the
    * topmost table from which this one inherits its homes, and that passes them on to its
-   * descendants.
+   * descendants. A table qualifies only if the statement can work: it has no {@code home_of}, or
+   * the foreign key of that column ties its homes.
    */
   private String hintForNewHome(Table table) {
     Schema schema = context.schema();

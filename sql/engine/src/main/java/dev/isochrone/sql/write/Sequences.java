@@ -83,6 +83,10 @@ public final class Sequences {
     return (Context) call.environment();
   }
 
+  /**
+   * Runs {@code nextval}. After a serialization failure it tries again, and looks the sequence up
+   * anew, because its definition may have changed.
+   */
   private long next(Context context, long oid) {
     checkWritable(context, "nextval()");
     for (int attempt = 1; ; attempt++) {
@@ -139,6 +143,9 @@ public final class Sequences {
   /**
    * Throws if the sequence's counter is closed, or is in a region that the session may not ask. It
    * does so even if the node still has values, so that the outcome does not depend on chance.
+   *
+   * <p>The callers have found no private position. If the transaction still has an overlay of the
+   * counter's table, it has closed the sequence for a change, and has then rolled that change back.
    */
   private static void checkReachable(Context context, Sequence sequence) {
     if (context.workspace().overlayOf(sequence.spec()).isPresent()) {
@@ -201,6 +208,10 @@ public final class Sequences {
     }
   }
 
+  /**
+   * The furthest position of all counters of a sequence, in the direction of its increment. If no
+   * counter has given out a value, that is the last restart.
+   */
   private static SequenceDefinition.Restart furthest(
       Context context, Sequence sequence, SqlTransaction transaction, Guard guard) {
     SequenceDefinition definition = sequence.definition();
@@ -236,7 +247,8 @@ public final class Sequences {
     SequenceCounter counter = SequenceCounter.near(context, sequence);
     if (counter.lead() > 0) {
       // With a lead, the counter may run ahead of the standbys. A failover could then lose a jump
-      // of the counter rows, so the jump goes only into the definition.
+      // of the counter rows, so the jump goes only into the definition. A reader of the counter
+      // takes the definition's position if that is further in the same generation.
       SequenceDefinition.Restart old = sequence.definition().restart();
       return new SequenceDefinition.Restart(
           old.generation(), sequence.definition().later(old.value(), value), /* isCalled= */ true);
@@ -324,7 +336,10 @@ public final class Sequences {
     }
     Actor actor = context.authority().current();
     // The writers of a table need no privilege on the sequence of its identity column. That applies
-    // to the calls that ask for USAGE, which name it first.
+    // to the calls that ask for USAGE, which name it first. So `identified` is the table whose
+    // identity column owns this sequence, if the role may insert into it or update it. The store is
+    // then told to accept this connection's use of the table. A superuser passes the normal check
+    // anyway.
     Optional<Table> identified =
         sequence
             .definition()

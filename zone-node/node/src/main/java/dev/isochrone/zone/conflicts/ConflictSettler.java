@@ -107,6 +107,8 @@ public record ConflictSettler(
             .run(id, committedAt, order.settlement())
             .thenApply(outcome -> outcome.map(toResult));
       }
+      // The entry names the versions by which this node has found the row's home, as the entry of
+      // any write does.
       checkWhole(row, leader, order.settlement());
       Mutation.RoutedBy routedBy =
           new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
@@ -154,8 +156,11 @@ public record ConflictSettler(
   }
 
   /**
-   * Returns this node's leader of the row's partition. Refuses if the row can't be written here and
-   * now, or if the format level does not allow settlements yet.
+   * Returns this node's leader of the row's partition. Refuses if the format level does not allow
+   * settlements yet, and redirects if another region is the row's home or another node leads. It
+   * also refuses if the row can't be written here and now: the leader or the table takes no writes,
+   * the region may not serve this row at present ({@code checkOwned}), or the node's region lease
+   * does not allow it ({@code FencedAnswers}).
    */
   private PartitionReplica leader(LocatedRow row, RequestHeader header) throws RefusedException {
     Region region = localNode.region().region();

@@ -44,7 +44,9 @@ record FeedPatches(Visibility visibility) {
 
   /**
    * Moves a token that begins within the span of a closed table back to the span's start. Such a
-   * feed must get the whole patch, because a snapshot of that moment has none of it.
+   * feed must get the whole patch, because a snapshot of that moment has none of it. The method
+   * opens the feed; {@code span.wasOpen()} instead says that the table took other writes during the
+   * span.
    */
   FeedToken open(FeedToken token) {
     return visibility
@@ -73,7 +75,8 @@ record FeedPatches(Visibility visibility) {
 
   /**
    * The position at which the token's pass over the span of an open table ends; {@code
-   * FeedPosition.END} if no such span lies ahead.
+   * FeedPosition.END} if no such span lies ahead. The first pass ends one tick before the
+   * publication ({@code span.to()}), and the second pass at the publication.
    */
   FeedPosition endOfPass(FeedToken token) {
     return nextOpenSpan(token)
@@ -90,9 +93,13 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * Tests whether a change belongs to the token's pass. A change counts as part of the patch if its
-   * old or its new version does, because an heir may undo a patch, and apply it again. The second
-   * pass also has the changes at the exact time of the publication.
+   * Tests whether a change belongs to the token's pass. The second pass has the changes of the
+   * patch, and also those at the exact time of the publication, where the first pass has stopped.
+   * Outside of a second pass, all other changes pass the test.
+   *
+   * <p>A change counts as part of the patch if its old or its new version does, because an heir may
+   * undo a patch, and apply it again. A version is part of the patch if a read as of the change's
+   * time would hide it ({@code hidesPatch}).
    */
   Predicate<StoredChange> inPass(FeedToken token) {
     Optional<Span> patch = patchInPass(token);
@@ -116,9 +123,16 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * Corrects the token after a page. Within a pass, it keeps the positions before changes that are
-   * still hidden. At the end of the first pass, it sets them back to the start of the span, which
-   * begins the second pass. At the end of the second pass, it moves them to the publication.
+   * Corrects the token after a page. There are three cases:
+   * <ul>
+   * <li>No span of an open table lies ahead, or the page has not reached the end of the pass. The
+   * positions are held at {@code lastShown}, so that they don't skip the changes of a patch that is
+   * not published yet. They never go back before the feed's start.
+   * <li>The first pass has ended. The positions go back to the start of the span, and the last
+   * change becomes the time of the publication. Together these mark the second pass.
+   * <li>The second pass has ended. Positions before the publication move up to it, which removes
+   * that mark.
+   * </ul>
    *
    * @param next follows {@code token} after a page that has passed the time {@code upTo}
    */
@@ -137,7 +151,9 @@ record FeedPatches(Visibility visibility) {
 
   /**
    * Corrects the time of a page that ends in the middle of a patch. The consumer has only a part of
-   * the patch, so the page is not resolved, and its time is just before the publication.
+   * the patch, so the page is not resolved, and its time is just before the publication. That is
+   * the case if a page of the second pass ends before the publication, or if a page ends within the
+   * span of a closed table.
    */
   FeedPage date(FeedToken token, FeedPage page) {
     return patchInPass(token)
@@ -155,7 +171,9 @@ record FeedPatches(Visibility visibility) {
 
   /**
    * The span of the first published patch of an open table whose second pass the token has not
-   * finished.
+   * finished. A patch that was published by the feed's start is not part of the feed. Of the
+   * others, a patch is still to come if it was published after the consumer's last change, or if
+   * the token is in its second pass.
    */
   private Optional<Span> nextOpenSpan(FeedToken token) {
     return visibility.table().load().patches().stream()
@@ -169,7 +187,10 @@ record FeedPatches(Visibility visibility) {
     return nextOpenSpan(token).filter(span -> isInPatch(token, span));
   }
 
-  /** Whether the token is in the second pass over this span. */
+  /**
+   * Whether the token is in the second pass over this span: its last change has the time of the
+   * publication, but at least one of its positions is still before the end of that time.
+   */
   private static boolean isInPatch(FeedToken token, Span span) {
     return token.lastChange().equals(span.to())
         && token.positions().values().stream().anyMatch(FeedPosition.endOf(span.to())::isAfter);

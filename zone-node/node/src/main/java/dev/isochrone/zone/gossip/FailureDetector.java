@@ -100,6 +100,8 @@ public final class FailureDetector {
     unanswered.replaceAll((target, probe) -> new Unanswered(probe.ticks() + 1, probe.suspicion()));
     for (Unanswered probe : List.copyOf(unanswered.values())) {
       NodeId target = probe.suspicion().node();
+      // Stop probing after the last tick, or if another node's rumour has made the target
+      // suspected.
       if (probe.ticks() == TICKS_UNTIL_SUSPECTED || rumours.isSuspected(target)) {
         unanswered.remove(target);
         rumours.hear(probe.suspicion());
@@ -108,6 +110,8 @@ public final class FailureDetector {
         helpersFor(target).forEach(helper -> probes.add(probe(helper, target)));
       }
     }
+    // A suspected target is probed too, so that it can refute the suspicion. But no answer is
+    // awaited, because its silence would be no news.
     nextTarget()
         .filter(target -> !unanswered.containsKey(target))
         .ifPresent(target -> {

@@ -105,7 +105,9 @@ final class PartitionLogs {
   }
 
   /**
-   * Creates what joins a replica to its log.
+   * Creates what joins a replica to its log. The log is either running already, as for the child of
+   * a split, or is being opened. In the second case, the first partition that joins creates it, and
+   * {@code start} starts it.
    *
    * @param arrival stores the states that the replica fetches
    */
@@ -157,7 +159,11 @@ final class PartitionLogs {
         new ActiveExports(node.ticker()));
   }
 
-  /** Joins the groups of common logs, whose partitions are all open now. */
+  /**
+   * Joins the groups of common logs, whose partitions are all open now. A partition that has left
+   * its log before a restart, and does not follow the next one yet, is marked as having left before
+   * the log starts.
+   */
   void start() throws IOException {
     for (Map.Entry<Integer, Common> common : opening.entrySet()) {
       SharedLog log = common.getValue().log();
@@ -208,7 +214,10 @@ final class PartitionLogs {
     return notes().log(partition.id()).orElse(partition.log());
   }
 
-  /** The partitions that share a log on this node, ascending; also one that has merged. */
+  /**
+   * The partitions that share a log on this node, ascending; also one that has merged. Each
+   * returned entry names this log, even if the directory already names the next one.
+   */
   List<PartitionEntry> sharing(int log) {
     return currentRegion.get().layout().entries().stream()
         .filter(partition -> logOf(partition) == log)
@@ -232,7 +241,8 @@ final class PartitionLogs {
 
   /**
    * Refuses a directory that lets partitions share a log although each has its own: that would hide
-   * their entries.
+   * their entries. It does not check the log's first partition, whose own log has the same number,
+   * nor forked partitions.
    */
   private void requireNoOwnLogs(int log) throws IOException {
     for (PartitionEntry partition : currentRegion.get().layout().partitions()) {
@@ -250,7 +260,8 @@ final class PartitionLogs {
   }
 
   /**
-   * Whether this disk has a log of the partition alone. Without a note about the partition, it
+   * Whether this disk has a log of the partition alone: its note names the log with the partition's
+   * own number, and no other partition follows that log. Without a note about the partition, it
    * checks whether the disk has Raft votes for such a log.
    */
   private boolean hasOwnLog(PartitionEntry partition) {
@@ -295,7 +306,9 @@ final class PartitionLogs {
 
   /**
    * Lets partitions that left a log continue in their next one. All their effects up to this
-   * position are durable.
+   * position are durable. It first creates the files of the next group, which continues the former
+   * one after {@code end}. Only then does it note on disk that the partitions follow that log, so a
+   * note never names a log without files.
    */
   void follow(int former, int next, NavigableSet<Integer> partitions, LogPosition end)
       throws IOException {

@@ -70,7 +70,8 @@ final class ScanRouter {
 
   /**
    * Locates the rows of a scan; refused if the table does not exist or the range or token is
-   * invalid.
+   * invalid. If a load or a rewrite has replaced the table since the scan's moment, the scan reads
+   * the replaced table ({@code Predecessors}).
    */
   Outcome<LocatedScan> locate(ScanRequest request) {
     Directory directory = context.gateway().directory();
@@ -96,6 +97,11 @@ final class ScanRouter {
                 directory, request, table, rangeLocation, firstSegment(request, rangeLocation)));
   }
 
+  /**
+   * The segment at which this request begins. A part has just one. A plain scan continues at its
+   * resume token. A scan in the order of keys ignores its token here, because that token names a
+   * key and no slot.
+   */
   private ScanSegment firstSegment(ScanRequest request, RangeLocation place) {
     return request
         .part()
@@ -115,6 +121,10 @@ final class ScanRouter {
         .orElseGet(scan::firstSlot);
   }
 
+  /**
+   * Refuses a part for now if this node's layout lacks its partition with the same slots, as after
+   * a split or merge.
+   */
   private Optional<Refusal> checkPart(TableSpec table, ScanRequest request) {
     return request
         .part()
@@ -145,6 +155,14 @@ final class ScanRouter {
 
   /**
    * The local replica that may serve the scan; the refusal names another node or region that can.
+   * After the checks of the request and the region, the read level decides:
+   * <ul>
+   * <li>A strong, leased or region-strong scan needs the leader, which must then be confirmed.
+   * <li>Any other scan needs a replica with a complete copy: it must have received the first copy
+   * of the rows, and the table's last load.
+   * <li>For a scan with a bound of staleness or with a session, that replica must also be fresh
+   * enough. A scan of the past is instead checked against its moment, in {@code open}.
+   * </ul>
    */
   Outcome<ServingReplica> chooseReplica(LocatedScan scan) {
     Optional<Refusal> refusal =
@@ -186,6 +204,12 @@ final class ScanRouter {
         : Outcome.refused(scanStaleness.notCaughtUp(scan));
   }
 
+  /**
+   * Serves from this replica, or redirects if there is none.
+   *
+   * @param confirmed whether the replica must be the leader. Its leadership is not confirmed yet;
+   * the result only says that this is required
+   */
   private Outcome<ServingReplica> serve(
       LocatedScan scan, Optional<PartitionReplica> replica, boolean confirmed) {
     return replica
@@ -246,6 +270,8 @@ final class ScanRouter {
     TableSpec table = scan.table();
     Set<DomainName> domains = table.placement().homeDomains();
     Optional<DomainName> named = scan.request().domain();
+    // Refuses a named domain that the table does not have. Also refuses a scan without a domain if
+    // the table has domains by home, and the scan has no home.
     if (named.isPresent()
         ? !domains.contains(named.get())
         : !domains.isEmpty() && scan.home().isEmpty()) {
@@ -347,8 +373,8 @@ final class ScanRouter {
 
   /**
    * Refuses for now if the caller knows of a relocation or a move of homes that this node's
-   * directory lacks. An eventual scan need not wait for a move, because any copy can serve it.
-   * Otherwise checks the caller's routing.
+   * directory lacks. An eventual scan need not wait for a move, because any copy can serve it. If
+   * the caller knows nothing newer than this node, {@code checkRouting} decides.
    */
   private static Optional<Refusal> checkDirectoryAndRouting(LocatedScan scan) {
     Optional<RequestHeader.RoutedBy> routedBy = scan.request().header().routedBy();
@@ -419,6 +445,11 @@ final class ScanRouter {
   /**
    * Opens the current segment of a scan, unless the replica has become too stale in the meantime.
    *
+   * <p>The replica goes on applying entries while this runs. So the checks before the snapshot only
+   * refuse early, and are made again after it. The snapshot is given up if the partition no longer
+   * has the slots, if the rows have begun to move, if the history no longer reaches the scan's
+   * moment, or if the log and the directory are at different stages of a relocation.
+   *
    * @throws StoreException the partition's store can't be read at the moment
    */
   Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving, ScanFilters filters) {
@@ -443,6 +474,7 @@ final class ScanRouter {
     if (dropped.isPresent()) {
       return Outcome.refused(dropped.get());
     }
+    // The child of a split may still be copying its rows.
     if (OwnSlots.checkBegun(serving.replica()).isPresent()) {
       return Outcome.refused(OwnSlots.SPLITTING);
     }

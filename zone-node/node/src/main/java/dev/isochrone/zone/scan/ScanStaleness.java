@@ -63,7 +63,13 @@ record ScanStaleness(ScanManager.Context context) {
         .orElseGet(() -> directory.holdsDomain(scan.table(), localRegion()));
   }
 
-  /** Whether a replica has a copy of all rows that its region should have received. */
+  /**
+   * Whether a replica has a copy of all rows that its region should have received, however stale. A
+   * frontier does not show that in three cases: the region has joined later, and its first copy is
+   * not complete; a load of the table has not waited for this region ({@code lacksLoad}); or rows
+   * were handed over to this region by a departure or relocation that the replica's log has not
+   * reached ({@code mayLackRows}).
+   */
   boolean hasCopy(LocatedScan scan, PartitionReplica replica) {
     return homes(scan, directoryOf(scan)).stream()
             .allMatch(home ->
@@ -169,6 +175,12 @@ record ScanStaleness(ScanManager.Context context) {
         before.join(new SessionToken(before.cluster(), receivedContext(scan, metadata))));
   }
 
+  /**
+   * For each writer of the scanned rows, a time after which the replica has none of its changes.
+   * For this region, that is the closed timestamp. For another one, it is the greatest frontier of
+   * that region's partitions, and not the least, because the scan may have seen any change that has
+   * arrived.
+   */
   private CausalContext receivedContext(LocatedScan scan, PartitionMetadata metadata) {
     SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>();
     for (Region writer : writers(scan, metadata, /* confirmed= */ false)) {
@@ -213,7 +225,12 @@ record ScanStaleness(ScanManager.Context context) {
     return new Moments.Rows(directory, table, homes(scan, directory));
   }
 
-  /** The homes that can have rows of the scan's range. */
+  /**
+   * The homes that can have rows of the scan's range. A prefix that is shorter than the partition
+   * key may still begin with the home column, and so rule homes out. That is not looked at if there
+   * is only one home or no prefix, or if the scan has a home or names a domain. If the prefix gives
+   * no home, all homes count.
+   */
   private static List<Home> homes(LocatedScan scan, Directory directory) {
     List<Home> all = allHomes(scan, directory);
     if (all.size() < 2

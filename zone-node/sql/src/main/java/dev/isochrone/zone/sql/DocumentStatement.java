@@ -64,6 +64,11 @@ final class DocumentStatement {
   private final SessionLocks locks;
   private final Context session;
 
+  /**
+   * Prepares a request for a table, whose database the request runs in. The engine needs a
+   * transaction of its own kind, so this begins one, and lets it join the given transaction. All
+   * reads, writes and locks then belong to the given one.
+   */
   DocumentStatement(
       Engine engine,
       NodeStore store,
@@ -185,7 +190,11 @@ final class DocumentStatement {
     grants.writeReplicas(table, writer.otherReplicas(table, key), action);
   }
 
-  /** Runs writes within a savepoint, so that a failure leaves the transaction as it was. */
+  /**
+   * Runs writes within a savepoint, so that a failure leaves the transaction as it was. The commit
+   * then fails if the table's definition has changed since, other than in its comments and
+   * privileges.
+   */
   private void atomically(TableSpec table, Runnable writes) {
     locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
@@ -239,6 +248,7 @@ final class DocumentStatement {
           "a lookup runs in a transaction, which can't read the multi-master table %s; query it with SQL",
           table.label());
     }
+    // Without a usable limit, ask for one row more than allowed, to notice that there are too many.
     int rowsMax =
         limit < 1 || limit > TransactionLimits.ROWS_PER_STATEMENT_MAX
             ? TransactionLimits.ROWS_PER_STATEMENT_MAX + 1

@@ -116,6 +116,8 @@ record NodeMultiMaster(
     requireStrong.run();
     StoreContext context = grants.context();
     TableSpec table = context.current(planned);
+    // These tables have no locks, so they can't give a higher isolation level to a transaction of
+    // several statements.
     if (!options.isReadCommitted() && !options.isSingleStatement()) {
       throw PlainRows.notTransactional(table, "writing above READ COMMITTED");
     }
@@ -135,7 +137,9 @@ record NodeMultiMaster(
 
   /**
    * Refuses a row that is too large for the table's policy. If the policy merges concurrent writes,
-   * the row is measured in its mergeable form, which is built here with an arbitrary stamp.
+   * the row is measured in its mergeable form, which is built here with an arbitrary stamp. If the
+   * policy keeps siblings, the versions of all regions must fit into one stored record, so a row
+   * may take only one region's share of it.
    */
   private void checkSize(TableSpec table, Write put) {
     long bytes = put.estimateBytes();
@@ -175,9 +179,10 @@ record NodeMultiMaster(
   }
 
   /**
-   * The batch without the updates of rows that have been deleted meanwhile. If a condition fails in
-   * a commit of several batches, the sender tries again with this rest, as if the deletions had
-   * come later.
+   * The batch without the updates and deletions of rows that have been deleted meanwhile. In a
+   * commit of several batches, such a write has the condition {@code PRESENT}, which then fails its
+   * whole batch. Other batches may be written already, so the sender tries again with this rest.
+   * The result is as if the other transaction's deletions had come after this commit.
    */
   private Batch withoutDeleted(Batch batch) {
     List<Key> keys =

@@ -62,10 +62,16 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
   /** How long a list of dropped tables waits for the controllers to say how long each is kept. */
   private static final long ENDS_WAIT_MILLIS = 1_000;
 
+  /**
+   * Declares the rights that each method needs. In the lambdas, {@code q} is the request, and
+   * {@code rows} finds the table to which the demand applies. The further arguments of {@code
+   * toChange} describe the request.
+   */
   @Override
   public void declare(Permissions permissions) {
     // Only administrators may create a table that has SQL's attributes, or a restored copy that
-    // another table's subjects also cover.
+    // another table's subjects also cover (`subjectsOf` names that table). Any other table needs
+    // SCHEMA.
     permissions.declare(
         TablesGrpc.getCreateTableMethod(),
         (rows, q) ->
@@ -268,6 +274,7 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
         .thenApply(Outcome::done);
   }
 
+  /** The list without the tables that the caller may not see, and without their ends. */
   private static ListDroppedTablesAnswer visible(
       ListDroppedTablesAnswer answer, Caller caller, RowDemands rows) {
     var visible = ListDroppedTablesAnswer.newBuilder();

@@ -74,6 +74,12 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         answer -> answer);
   }
 
+  /**
+   * Erases one slice. It first marks the table's dropped relatives, so that no undrop brings the
+   * rows back. An internal table, such as an index, is always refused. A table with indexes,
+   * children or views is refused unless the call is a step, because only the larger erasure takes
+   * those along.
+   */
   private CompletableFuture<Outcome<EraseAnswer>> erase(EraseRequest request, boolean isStep)
       throws RefusedException {
     Directory directory = eraser.gateway().directory();
@@ -101,6 +107,7 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
     Key prefix =
         ScanWire.bound(request.getPrefix(), path)
             .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "is required"));
+    // Only checks that the prefix fits the table.
     var unusedCheck =
         RangePlacement.place(directory, table, ScanRange.of(prefix), eraser.gateway().localRegion())
             .orThrow();

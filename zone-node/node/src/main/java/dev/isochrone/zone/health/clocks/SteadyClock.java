@@ -111,9 +111,14 @@ public final class SteadyClock implements PhysicalClock {
   /**
    * Accepts or replaces the time of the wall clock after a comparison with other nodes. In the
    * comparison, {@code majority} is how far the time of most nodes is ahead of this wall clock, and
-   * {@code confirmed} says that this clock agrees with at least half of those that were read.
+   * {@code confirmed} says that this clock agrees with at least half of those that were read. That
+   * is not the field {@code confirmed}, which says that any time was accepted since the start.
    * {@code answered} says that any other clock was read, and {@code alone} that the region has no
    * other node.
+   *
+   * <p>The wall clock is wrong only if it is off by more than the maximum offset even after the
+   * error of the measurement is subtracted. If it is neither wrong nor accepted, the time goes on
+   * as before.
    */
   synchronized void onCompared(ClockComparison comparison) {
     long wallMillis = wall.millis();

@@ -102,6 +102,12 @@ public final class IdleFeature implements NodeFeature, NoticeRelay.Node {
     }
   }
 
+  /**
+   * Sends this node's notices, or drives a round of the tree. While notices are relayed, only a
+   * root acts at its tick, and the other nodes announce when they are polled. Half an interval
+   * later, the root passes down the notices that have arrived since, so that they don't wait for
+   * the next poll.
+   */
   private void tick() {
     if (!isRelaying()) {
       announce();

@@ -116,6 +116,10 @@ final class MergeCall {
     });
   }
 
+  /**
+   * Sends pages while no partition is due, and otherwise starts the next reads. It does nothing
+   * while any read is under way; the last answer calls it again.
+   */
   private void advance() throws RefusedException, FormatException {
     while (!isEnded && reads == 0 && pages.isReady()) {
       List<ScanRequest.Part> due = merge.due();
@@ -154,6 +158,11 @@ final class MergeCall {
     advance();
   }
 
+  /**
+   * Merges the header of a partition's page into {@code header}. If the scan has a bound of
+   * staleness, that page stays within it for the bound minus its own staleness. {@code freshUntil}
+   * keeps the earliest such limit.
+   */
   private void addHeader(AnswerHeader next) {
     header =
         next.toBuilder()
@@ -173,6 +182,8 @@ final class MergeCall {
   }
 
   private void send() throws RefusedException, FormatException {
+    // Rows that have waited here for a slow caller may have become too stale. The first page is
+    // sent in any case.
     if (pages.hasPages() && freshUntil.filter(TimeLimit::isExpired).isPresent()) {
       throw Scan.tooStale().asException();
     }

@@ -260,8 +260,11 @@ record CommitPlan(
   }
 
   /**
-   * Marks a write as a change of a key if it updates a row in place of a removed parent, or if an
-   * update may have moved a row away from this key.
+   * Marks a write as a change of a key in two cases. The transaction has searched for the children
+   * of this row as a removed parent, and yet puts the row: a column that children refer to may have
+   * changed. Or an update may have moved a row away from this key. In a prepare, a {@code
+   * KEY_CHANGE} conflicts with the {@code KEY_CHECK} of a new child, as a deletion does, and a
+   * plain {@code WRITE} does not.
    */
   private static Mutation.Effect effect(BufferedWrite write, Reads reads, WriteBuffer writes) {
     StoredKey key = write.key;
@@ -295,7 +298,8 @@ record CommitPlan(
 
   /**
    * Whether one ordinary write command in the only participant's log can validate and write
-   * everything.
+   * everything. Such a command can check only single rows, so a commit with scanned ranges or
+   * removed parents needs a prepare. It must also fit the command's limits.
    */
   boolean isOnePhase() {
     Share only = share(primary());
@@ -308,7 +312,8 @@ record CommitPlan(
 
   /**
    * Whether one {@link JointWrite} can validate and write everything. That is a single log entry
-   * for several partitions, so all participants must share one Raft log.
+   * for several partitions, so all participants must share one Raft log. Like an ordinary write, it
+   * can check neither ranges nor removed parents.
    */
   boolean isJoint(Routes routes) {
     return shares.size() > 1
@@ -351,7 +356,10 @@ record CommitPlan(
     return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents());
   }
 
-  /** Whether every write has an intent at a standby. */
+  /**
+   * Whether every write has an intent at a standby. A write can have intents at several standbys,
+   * so the distinct keys of the intents are counted.
+   */
   boolean hasAllIntents() {
     return standbys.values().stream().flatMap(List::stream).map(Mutation::key).distinct().count()
         == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
@@ -387,12 +395,15 @@ record CommitPlan(
     List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
     List<List<Call.RangeRead>> ranges = divide(share.ranges(), CommitPlan::bytesOf);
     long bytes = share.bytesMax() + share.ranges().stream().mapToLong(CommitPlan::bytesOf).sum();
-    // Each part takes a round trip, so rows and ranges share one if they fit.
+    // Each part takes a round trip, so rows and ranges share one if they fit. Otherwise the parts
+    // with ranges follow those with rows.
     int firstWithRanges = bytes <= TransactionCommand.Part.BYTES_MAX ? 0 : rows.size();
     List<Call.Prepare> parts = new ArrayList<>();
     for (int part = 0; part < Math.max(rows.size(), firstWithRanges + ranges.size()); part++) {
       List<Mutation> some = partOf(rows, part);
       List<Call.RangeRead> scanned = partOf(ranges, part - firstWithRanges);
+      // The removed parents among these rows. The leader makes sure that no other commit has
+      // checked them since their times.
       Map<StoredKey, HlcTimestamp> unchecked = new LinkedHashMap<>();
       for (Mutation row : some) {
         Optional.ofNullable(parents.get(row.key())).ifPresent(at -> unchecked.put(row.key(), at));

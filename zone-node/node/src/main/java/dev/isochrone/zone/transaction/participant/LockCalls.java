@@ -81,12 +81,18 @@ record LockCalls(
         .map(reply -> reply instanceof Reply.Locked locked ? locked.rows() : reply);
   }
 
+  /**
+   * Locks rows, and answers with their newest versions, or with {@code Waiting}. It first searches
+   * the disk for stored locks, if the rows can have any. If a row has one, a request with patience
+   * is told to wait for its holder, and a request without patience skips the row.
+   */
   Step<Reply> acquire(PartitionReplica leader, Call.Acquire call, TimeLimit deadline)
       throws RefusedException {
     for (StoredKey key : call.keys()) {
       TableSpec table = homes.admit(key, leader).table();
       // While a decided patch is being written, it may change the row, and the patch's gateway may
-      // have lost its locks. So only KEY_SHARE is granted without this check.
+      // have lost its locks. So the request is refused, unless the table stays open to transactions
+      // and is not sealed yet. Only KEY_SHARE is granted without this check.
       if (call.mode() != RowLockMode.KEY_SHARE && table.patchedSince().isPresent()) {
         Checks.require(table.checkWritableByTransaction());
       }
@@ -123,6 +129,8 @@ record LockCalls(
     if (largest.isPresent()) {
       return waitingFor(largest.get());
     }
+    // After a wait for the earlier locks, the request starts again from the top, with the admission
+    // of its rows and the search for stored locks.
     Step<Step.Ok> recovered = recovery.await(leader);
     if (!recovered.future().isDone()) {
       return recovered.then(any -> acquire(leader, call, deadline));
@@ -173,7 +181,12 @@ record LockCalls(
                 : Step.done(new Reply.Waiting(locks.holders(call.id(), turn.key(), call.mode()))));
   }
 
-  /** Waits for the prepares that conflict with the granted mode, and then reads the rows. */
+  /**
+   * Waits for the prepares that conflict with the granted mode, and then reads the rows. Every mode
+   * waits for a prepare that writes the row. WRITE also waits for prepares that have checked the
+   * row, or have locked a range with it. KEY_WRITE also waits for those that have only checked that
+   * its key exists, as the insert of a child does.
+   */
   private Step<Reply> read(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped) {
     OpenTransactions open = leader.transactions();
     List<OpenTransactions.Prepared> prepares = new ArrayList<>();
@@ -185,6 +198,8 @@ record LockCalls(
       if (others.contains(key)) {
         continue;
       }
+      // The commit will call checkUnchecked. From now on, the checks of other rows don't count
+      // there as checks of this one.
       if (call.mode() == RowLockMode.KEY_WRITE) {
         open.events().watch(key);
       }
@@ -195,6 +210,7 @@ record LockCalls(
             default -> open.writing(key);
           });
     }
+    // NONE takes no lock, so give up the places in the queue that the request has waited in.
     if (call.mode() == RowLockMode.NONE) {
       locks.leave(call.id(), call.keys());
     }
@@ -238,7 +254,11 @@ record LockCalls(
         .count();
   }
 
-  /** A time after which no update has moved a row away from one of these keys. */
+  /**
+   * A time after which no update has moved a row away from one of these keys. It is the latest of
+   * three times: the last such update that this replica remembers, the arrival of the rows, before
+   * which it remembers nothing, and the publication of the tables' last patch.
+   */
   private HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
     HlcTimestamp latest = lastArrival(leader, keys);
     for (StoredKey key : keys) {
@@ -288,8 +308,11 @@ record LockCalls(
   /**
    * Tells the holder of a table lock when the table was last written, after waiting for the
    * prepares that write it. The answer is a {@code Reply.Rows} without rows, whose {@code since} is
-   * that time. If the lock has skipped a node, the leader first learns to refuse that node's
-   * writes, and counts the arrival of its slots as a write.
+   * that time.
+   *
+   * <p>If the lock has skipped a node, the leader first learns to refuse that node's writes. It
+   * also counts the arrival of its slots as a write: the replica remembers only the writes that it
+   * has applied since then, and the skipped node may have written the table just before.
    */
   Step<Reply> lastWrite(PartitionReplica leader, Call.LastWrite call) {
     StoredKeyRange table = StoredKeyRange.ofTable(call.tableId());

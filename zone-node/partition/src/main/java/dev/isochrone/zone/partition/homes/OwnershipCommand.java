@@ -133,6 +133,11 @@ public sealed interface OwnershipCommand extends Command {
    * Refuses later writes of rows with a home that an older home version routed. Links carry the
    * freeze after all earlier changes, and a new home waits for it before it serves.
    *
+   * <p>There are three encodings, and {@code encode} takes the shortest that fits: the home version
+   * alone; the same with the kind that says {@code hasFailovers}, and {@code failedOverAt} unless
+   * it is 0; and all fields.
+   *
+   * @param hasFailovers whether the directory of this version marks any region as failed over
    * @param failedOverAt the version of this region's open failover; 0 if it has none
    * @param failed the regions that are failed over; empty below format level 3
    */

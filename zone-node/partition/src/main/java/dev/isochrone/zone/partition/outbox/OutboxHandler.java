@@ -64,7 +64,12 @@ public final class OutboxHandler {
     return new RowCopier(rows, appender, ApplyContext.of(state));
   }
 
-  /** Begins an entry. Without an active peer, the changes of earlier entries are dropped. */
+  /**
+   * Begins an entry. If the partition has peers, but none is active, the changes of earlier entries
+   * are dropped, because the outbox keeps nothing for an inactive peer. Nothing is dropped while
+   * slots are handed over in a split or merge, because the partition that takes them copies their
+   * changes from this outbox.
+   */
   public void beginEntry() {
     lastBefore = last();
     if (!peers.isEmpty()
@@ -94,6 +99,11 @@ public final class OutboxHandler {
         state.departures().isSealed(peer) ? progress : progress.copying(lastBefore));
   }
 
+  /**
+   * Records how far a peer has applied the outbox. A peer that is no longer active becomes active
+   * again without a copy if it turns out to lack nothing: no earlier copy for it is incomplete, and
+   * the outbox still has all changes after its sequence.
+   */
   ApplyResult peerAcked(OutboxCommand.PeerAcked acked) {
     PeerProgress progress = peers.get(acked.peer());
     if (progress != null && progress.state() == PeerProgress.State.ACTIVE) {
@@ -132,7 +142,9 @@ public final class OutboxHandler {
 
   /**
    * Begins a copy of all rows, unless the peer's present copy is another one than the command wants
-   * to replace. Several links may report the same gap.
+   * to replace. Several links may report the same gap in the peer's changes. The first command
+   * changes the copy's begin, so the others no longer match, and don't start the copy again.
+   * Without a copy, both numbers are -1.
    */
   ApplyResult beginCopy(OutboxCommand.BeginCopy begin) {
     PeerProgress progress = peers.get(begin.peer());
@@ -173,9 +185,9 @@ public final class OutboxHandler {
   }
 
   /**
-   * Trims the changes that all active peers have acknowledged. Without an active peer, it trims
-   * nothing here as long as any peer is still in the cluster, and else all changes of earlier
-   * entries.
+   * Trims the changes that all active peers have acknowledged. Without an active peer, it trims all
+   * changes of earlier entries if every peer was removed from the cluster. If any is left, it trims
+   * nothing, and leaves that to the next {@code beginEntry}.
    */
   private void trimOutbox() {
     if (state.split().transfer().isPresent()) {

@@ -56,6 +56,15 @@ final class JointChecks {
 
     /**
      * Whether a command that precedes the joint write in the log could change the check's result.
+     * <ul>
+     * <li>A write, joint or not, could if it uses the same sequence of the session, or writes a row
+     * of the share. A joint write has no {@code Check} here if this partition has no share in it.
+     * <li>A prepare could if it locks a row of the share. Its ranges are not compared, so any range
+     * counts.
+     * <li>A remote batch could if it changes a row of the share. It also counts if it may have late
+     * writes of a failed region ({@code usesTimestamp}).
+     * <li>A bulk write counts if it is for a table of the share.
+     * </ul>
      */
     private boolean dependsOn(Command earlier) {
       return switch (earlier) {
@@ -84,9 +93,11 @@ final class JointChecks {
     }
 
     /**
-     * Whether another mutation conflicts with the share's mutation of the same row. A prepared
-     * check locks the row against writes. A write conflicts with anything but a check of the key
-     * alone, which only a removal of the key affects.
+     * Whether another mutation conflicts with the share's mutation of the same row. If the other
+     * one is only a check, it is part of a prepare, and locks the row against writes. So it
+     * conflicts unless the share only checks the row too. If the other one is a write, it conflicts
+     * with any mutation, with one exception: a {@code KEY_CHECK} only needs the key to exist, and
+     * so conflicts only with a write that removes the key.
      */
     private boolean meets(Mutation other) {
       Mutation own = byKey.get(other.key());
@@ -151,6 +162,8 @@ final class JointChecks {
   synchronized void onAppend(ProposalBatch batch, HlcTimestamp end) {
     for (Command command : batch.commands()) {
       Check own = command instanceof JointWrites.Checked joint ? joint.checks().get(this) : null;
+      // A check that is no longer open has been closed or appended before. It was not compared with
+      // the commands since then, so it counts as outdated.
       if (own != null && (!open.remove(own) || own.isOutdated)) {
         batch.setVoid();
       }

@@ -101,8 +101,13 @@ public final class TableClearer {
 
   /**
    * Sums detached tables from the store's flushed files, and proposes to clear those whose sums are
-   * complete. The files must show the same detached tables as the log, and no split that has yet to
-   * take its rows away. Otherwise this only requests a flush.
+   * complete. The files must show the same detached tables as the log, because only then do they
+   * have all rows of these tables. They must also show no split that has given slots away, but has
+   * yet to move their rows to the child ({@code isForked}): the sum would count rows that are about
+   * to leave. Otherwise this only requests a flush.
+   *
+   * <p>The command names the value of {@code partitions} at which the sums were made, and has no
+   * effect if a split has changed that since.
    */
   private void clear(List<Integer> tables) {
     try (KvSnapshot engine = replica.store().flushed()) {

@@ -114,11 +114,18 @@ public final class RowHandler {
         .orElseGet(() -> rows.settle(settle, ApplyContext.of(state), state.commandAt()));
   }
 
+  /**
+   * Applies a part of a remote batch, and answers with the cursor of its sender. The batch covers
+   * an interval of the sender's outbox. It may overlap what was applied before: {@code applyRemote}
+   * gets the cursor, so that it can tell those changes. But it must not begin after the cursor,
+   * because the changes in that gap would be missing for good.
+   */
   ApplyResult remote(RowCommand.Remote remote) {
     ChangeBatch batch = remote.batch();
     OriginPartition origin = batch.source().origin();
     Cursor cursor = cursors.getOrDefault(origin, Cursor.NONE);
-    // A departing region is sealed once the other regions have ended their links with it.
+    // A departing region is sealed once the other regions have ended their links with it. Its
+    // batches are refused from then on.
     Optional<Refusal> outdated =
         state.departures().isSealed(origin.origin())
             ? Optional.of(DepartureRefusals.SEALED)
@@ -148,8 +155,9 @@ public final class RowHandler {
   }
 
   /**
-   * Moves the cursors, unless the command is outdated. The answer is the same either way; the
-   * leader reads the result from the cursors.
+   * Moves the cursors, unless the command is outdated: the partition takes no changes of that
+   * origin, the origin is sealed, or a merge has brought further slots, for which the batch may
+   * have had rows. The answer is the same either way; the leader reads the result from the cursors.
    */
   ApplyResult advance(AdvanceCursors command) {
     if (takesChangesOf(command.origin())
@@ -176,8 +184,9 @@ public final class RowHandler {
 
   /**
    * Refuses a write if the partition has given the row away, has not begun, or has lost changes on
-   * older disks. This comes before the check of the session, because after a split the child also
-   * answers the repeated writes of its rows.
+   * older disks. This comes before the check of the session. After a split, the child has the row,
+   * and also answers the repeated writes of that row. So this partition must send a repeated write
+   * there, and not answer it from its own sessions.
    */
   private Optional<ApplyResult> checkWritable(StoredKey row) {
     if (state.split().hasHappened() && !state.identity().orElseThrow().contains(row)) {
@@ -216,7 +225,10 @@ public final class RowHandler {
     if (cached instanceof CachedResult.Written written) {
       return new ApplyResult.Written(written.version());
     } else if (cached instanceof CachedResult.ConditionFailed conditionFailed) {
-      // Fingerprints can be made to collide, and only a write with a condition may see the row.
+      // A repeated write whose condition has failed is answered with the row. The write is
+      // recognized by its fingerprint, and a caller can craft another write with the same one. Only
+      // a write with a condition may see the row, so this write must have one at the failed
+      // position.
       int failed = conditionFailed.mutation();
       return failed < write.mutations().size()
               && write.mutations().get(failed).condition() != Condition.None.NONE

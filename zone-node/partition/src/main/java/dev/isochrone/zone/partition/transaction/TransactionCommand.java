@@ -91,7 +91,11 @@ public sealed interface TransactionCommand extends Command {
       implements Part {
     private static final CommandKind KIND = new CommandKind(10, "prepare", Prepare::read);
 
-    /** The number of a part that marks a hold. No transaction has so many parts. */
+    /**
+     * The number of a part that marks a hold. The numbers from {@code FIRST_INTENT} on are used for
+     * the records of intents, so this is the highest number of a prepare. No transaction has so
+     * many parts.
+     */
     private static final int HOLD = FIRST_INTENT - 1;
 
     public Prepare {
@@ -172,9 +176,10 @@ public sealed interface TransactionCommand extends Command {
    *
    * @param parts the number of the primary's prepares
    * @param after the latest time of all prepares; at the deputy, the commit time
-   * @param others the other participants, for which this one keeps the verdict
+   * @param others the other participants, for which this one keeps the verdict. The primary's
+   * command lists the deputy among them, and the deputy's command lists the primary in its place
    * @param hasAllIntents whether heirs can complete all writes, so that the verdict need not wait
-   *     for the return of a failed region
+   * for the return of a failed region
    */
   record Commit(
       TransactionId id,

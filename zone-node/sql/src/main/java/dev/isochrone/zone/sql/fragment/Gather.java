@@ -152,6 +152,11 @@ public final class Gather {
     return view.statement(() -> exchange(deadline));
   }
 
+  /**
+   * Calls the homes that are idle, and waits for one reply; after a refusal, both are repeated.
+   * Without a limit of rows, it then starts the next calls, so that they run while the caller uses
+   * the outputs. A failure to start them is ignored here, and the next exchange tries again.
+   */
   private Step<List<Bytes>> exchange(TimeLimit deadline) {
     return calls
         .repeatUnlessAway(
@@ -163,6 +168,13 @@ public final class Gather {
                     .handle(any -> Step.done(outputs), any -> Step.done(outputs)));
   }
 
+  /**
+   * Starts a call for each home that has a rest and no call under way. It first divides the rest by
+   * the home's present layout, because partitions may have split or merged. It refuses if homes of
+   * the tables have moved since {@code begun}, because the rests were made for the homes of that
+   * time. A strong read gets its time from {@code view.survey}, which asks the leaders if there are
+   * several.
+   */
   private Step<Step.Ok> send(TimeLimit deadline) throws RefusedException {
     List<AtHome> idle =
         homes.stream().filter(home -> home.reply == null && !home.rest.isEmpty()).toList();
@@ -205,6 +217,10 @@ public final class Gather {
         });
   }
 
+  /**
+   * Sends a home the first pieces of its rest, as many as fit. A small fragment goes with every
+   * call, and a large one only while the home does not have it.
+   */
   private void send(AtHome home, Call.Job job, HlcTimestamp at) {
     home.sent = 0;
     for (int bytes = 0; bytes < PIECE_BYTES_MAX && home.sent < home.rest.size(); home.sent++) {
@@ -251,6 +267,7 @@ public final class Gather {
    * if the transaction's snapshot has meanwhile advanced past the reply's time.
    */
   private Step<List<Bytes>> accept(AtHome home, Reply reply, TimeLimit deadline) {
+    // Unknown means that the home lacks the fragment, so the repeated call brings it along.
     home.hasFragment = !(reply instanceof Reply.Unknown);
     if (!(reply instanceof Reply.Computed computed)
         || (copiesAt.isEmpty() && view.isOutdated(computed))) {
@@ -268,7 +285,10 @@ public final class Gather {
     return homes.stream().filter(home -> home.reply != null).count();
   }
 
-  /** Stops the pages that are under way, and frees a large fragment. Any thread may call it. */
+  /**
+   * Stops the pages that are under way, and frees a large fragment, which the homes keep between
+   * calls. Any thread may call it.
+   */
   public void close() {
     isClosed = true;
     for (AtHome home : homes) {

@@ -101,6 +101,7 @@ record SubjectErasures(
    */
   @CanIgnoreReturnValue
   SubjectChanged erase(String name, Waiter waiter) {
+    // Only checks that the subject exists. `Subjects` is a value, so this erases nothing.
     var unusedCheck = SqlErrors.valueOf(service.subjects().erase(name));
     Subject subject = service.subjects().named(name).orElseThrow();
     List<TableSpec> tables =
@@ -121,6 +122,7 @@ record SubjectErasures(
                 tables.forEach(table -> context.locks().lockTable(table, LockMode.SHARE));
                 tables.forEach(
                     table -> inEachDomain(table, subject.scopes(), Step.REQUIRE_NO_ROWS, waiter));
+                // The check above is worth nothing if the table locks were lost meanwhile.
                 context.store().locks().checkHeld();
                 forget(name, waiter);
               }));
@@ -148,8 +150,10 @@ record SubjectErasures(
   }
 
   /**
-   * The tables with dependents in which a subject has rows. If this node does not know the subject
-   * yet, it returns all tables with dependents.
+   * The tables with dependents in which a subject has rows. Dependents are indexes, children by
+   * foreign keys, and materialized views. A scope names its table by the first id, which stays when
+   * a load or rewrite replaces the table. If this node does not know the subject yet, it returns
+   * all tables with dependents.
    */
   private List<TableSpec> tablesOf(String name) {
     Optional<Subject> subject = service.subjects().named(name);

@@ -201,6 +201,9 @@ final class ReplicaIndex {
   /**
    * Applies the queued changes up to the snapshot. If the queue has closed, changes were missed,
    * and the index is reset.
+   *
+   * <p>A fill gets all changes, also of rows that it has not read yet. That is harmless: when it
+   * reads such a row, it writes the same entries again.
    */
   private void catchUp(StoreSnapshot snapshot) throws FormatException, RefusedException {
     Optional<List<RowChanges.Change>> taken =

@@ -150,6 +150,13 @@ public final class StoreSnapshot implements AutoCloseable {
     return rows(range, direction, /* fillsCache= */ false);
   }
 
+  /**
+   * Merges the memtables, newest first, and the engine, so that each key appears once, with its
+   * newest version. Two kinds of row are then left out: removed ones, and those of cleared tables.
+   * A removed row is not a tombstone, but an empty record that only hides the row's older versions.
+   *
+   * @param fillsCache whether a long scan keeps its blocks in the cache
+   */
   Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction, boolean fillsCache) {
     requireOpen();
     // A dropped table is finally cleared, but its rows stay in the store until the next flush.

@@ -160,6 +160,12 @@ public record Lineage(
    * there is no such loss. If the loss {@linkplain Loss#isTooOld is too old}, this only clears that
    * flag, and the loss stays until the rows are restored.
    *
+   * <p>The new offset lies {@code GAP} above both the outbox's last position and the position of
+   * the peer that reported the loss. All changes that are not trimmed get new positions. For
+   * example, take the offset 0, an outbox of 51 to 80, and a peer at 100. The offset becomes 100 +
+   * {@code GAP}, and {@code renumbered} and {@code oldest} become 50. Every peer at 50 or above
+   * then gets the changes from 51 on.
+   *
    * @param last the last sequence of the outbox
    * @param trimmed all changes up to this sequence are deleted
    */
@@ -176,7 +182,9 @@ public record Lineage(
               loss.get().skipped());
       return new Lineage(offset, renumbered, oldest, Optional.of(restorable), List.of());
     }
-    // If nothing was trimmed since the last loss, some peer may still be at a position before it.
+    // A peer can go on if it has all trimmed changes, and so is at least at their last position.
+    // But if nothing was trimmed since the last renumbering, a peer may still be at a position from
+    // before that one, so the old bound stays.
     long nextOldest = trimmed == renumbered ? oldest : offset + trimmed;
     long greatest = Math.max(offset + last, position);
     return new Lineage(greatest + GAP, trimmed, nextOldest, Optional.empty(), List.of());

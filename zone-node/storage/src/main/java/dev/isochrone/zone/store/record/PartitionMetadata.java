@@ -53,6 +53,8 @@ public record PartitionMetadata(
   /**
    * Whether this partition's log has all tables, departures and home versions that another
    * partition's log has. A partition must know these before it absorbs the other one in a merge.
+   * Its freeze must be at least as new, each departure must have reached the same stage or a later
+   * one, and it must have a rule for each table that the other one has not dropped.
    */
   public boolean knowsDirectoryOf(PartitionMetadata other) {
     return parts.freeze().homeVersion() >= other.parts.freeze().homeVersion()
@@ -88,8 +90,13 @@ public record PartitionMetadata(
     /**
      * The resolved timestamp: no local version with a time at or below it will be created. Without
      * a prepared transaction it is {@code closed}. A prepared transaction holds it at the tick
-     * before the oldest such transaction. The log entry that prepares one always updates {@code
-     * announced}, so the method takes that case from there.
+     * before the oldest such transaction.
+     *
+     * <p>This record has no field for that time. But the log entry that prepares a transaction
+     * always updates {@code announced}, and there {@code resolved} is before {@code closed} only
+     * while a prepared transaction holds it back. So the method takes the time from {@code
+     * announced} in that case. Otherwise it takes this record's {@code closed}, which can be later
+     * than the announced one.
      */
     public HlcTimestamp resolved() {
       return announced.closed().isAfter(announced.resolved()) ? announced.resolved() : closed;

@@ -82,6 +82,8 @@ final class Block {
     /** Encodes the entries, at least one, and forgets them. The next call reuses the result. */
     ByteWriter finish() {
       Bytes first = entries.get(0).key();
+      // The keys are sorted, so what the first and the last one share is shared by all. A single
+      // key has no mismatch (-1), and gets no prefix.
       int shared =
           Math.max(0, Arrays.mismatch(first.shared(), entries.get(size() - 1).key().shared()));
       out.clear().bytes(first.slice(0, shared)).varint(size());
@@ -147,6 +149,8 @@ final class Block {
   /** The position of the first key at or above this one; {@link #size} if there is none. */
   int seek(Bytes key) {
     byte[] sought = key.shared();
+    // A key that does not begin with the prefix lies before or after all entries. A key that is
+    // shorter than the prefix never compares as equal.
     int byPrefix =
         Arrays.compareUnsigned(
             sought, 0, Math.min(sought.length, prefix.length), prefix, 0, prefix.length);

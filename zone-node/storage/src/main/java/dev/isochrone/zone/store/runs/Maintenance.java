@@ -89,7 +89,14 @@ final class Maintenance {
     this.scrub = Scrub.read(records);
   }
 
-  /** Takes note of an entry that a flush adds to the committed list. */
+  /**
+   * Takes note of an entry that a flush adds to the committed list. A running scrub corrects its
+   * sum if it has already passed the entry's key. During a conversion, an entry ahead of the copy
+   * counts toward {@code addedBytes}.
+   *
+   * @param withoutTuples the ids of the tables whose rows have no second entry that orders them by
+   * primary key; the scrub needs them to compute an entry's share of the sum
+   */
   void onAdding(KvEntry entry, Set<Integer> withoutTuples) {
     RunList list = commits.list();
     if (isScrubbing()) {
@@ -224,7 +231,11 @@ final class Maintenance {
     }
   }
 
-  /** Frees the rest of the space of cleared tables, and then forgets them. */
+  /**
+   * Frees the rest of the space of cleared tables: each call merges one stack that still has their
+   * entries. Once no stack has any, the list forgets the tables. That waits until the list is
+   * complete, because Xodus may have their rows until then, and readers must skip those.
+   */
   private boolean mergeCleared(ListEditor editor) throws IOException {
     RunList list = commits.list();
     if (!list.isComplete() || list.cleared().isEmpty()) {
@@ -240,6 +251,10 @@ final class Maintenance {
   /**
    * After a split, removes the other partition's entries from one stack. That frees their space,
    * and ensures that rows which the other partition erases or moves away don't stay in these files.
+   *
+   * <p>Until then, a filter on each run hides those entries. If the filters of the stack hide
+   * nothing, they are just dropped, and the files stay. Otherwise all runs of the stack are merged
+   * ({@code Complete(position, 1)}), which leaves the hidden entries out.
    */
   private boolean trim(ListEditor editor) throws IOException {
     RunList list = commits.list();
@@ -259,6 +274,18 @@ final class Maintenance {
     return false;
   }
 
+  /**
+   * Does the next step of the conversion, if the format level allows runs and this store has the
+   * node's turn to convert. Returns whether it did any work. There are three cases:
+   * <ul>
+   * <li>The store has no runs ({@code RunList.NONE}), and no rows in Xodus. It gets the complete
+   * list {@code RunList.EMPTY} at once.
+   * <li>All rows are copied. A scrub then checks the copy, one stack for each call, and {@code
+   * endScrub} completes the list. Until then reads use Xodus, and writes go to both.
+   * <li>Otherwise it copies rows, at least once. Each {@code Conversion.step} copies about {@code
+   * fileBytesMin} bytes.
+   * </ul>
+   */
   private boolean convert(ListEditor editor) throws IOException {
     // Copy twice what flushes have added ahead of the conversion, so that it overtakes any load.
     long owed = 2 * addedBytes; // So the conversion overtakes any load.
@@ -309,6 +336,12 @@ final class Maintenance {
     return scrub.isPresent() && scrub.get().isUnderWay();
   }
 
+  /**
+   * Scrubs one stack if a pass is under way or the next one is due, and the node's pace allows
+   * reading that stack now. The next pass is due {@code Scrub.PAUSE} after the end of the last one,
+   * whether that one has matched or not. A store without a record of a pass only stores the present
+   * time, so its first pass comes after that pause. Returns whether it has scrubbed.
+   */
   private boolean scrubIfDue(ListEditor editor) throws IOException {
     RunList list = commits.list();
     if (scrub.isEmpty()) {
@@ -350,8 +383,15 @@ final class Maintenance {
   }
 
   /**
-   * Compares the sum of a whole pass with the digest. A match also completes a conversion. A
-   * mismatch is reported if the store is converted, and otherwise makes the conversion start again.
+   * Compares the sum of a whole pass with the digest.
+   * <ul>
+   * <li>A match also completes a conversion.
+   * <li>A mismatch in a converted store is only reported. The stored end of the last successful
+   * pass stays as it was, and only {@code mismatchMillis}, in memory, delays the next pass.
+   * <li>A mismatch during a conversion means that either Xodus or the copy is wrong. So the rows in
+   * Xodus are verified, which throws if they are damaged. If they are intact, the runs are given
+   * up, and the exception makes the conversion start again after {@code RETRY_AFTER}.
+   * </ul>
    */
   private void endScrub(Scrub pass) throws IOException {
     RunList list = commits.list();
@@ -394,6 +434,10 @@ final class Maintenance {
     scrub = Optional.of(progress);
   }
 
+  /**
+   * The state of the work. Its first number estimates the bytes that are still to be converted; it
+   * is 0 only if the list is complete. Thread-safe.
+   */
   RunStatus status() {
     RunList list = commits.list();
     long recordBytes = records.storedBytes();

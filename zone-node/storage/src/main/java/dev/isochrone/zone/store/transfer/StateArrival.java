@@ -131,8 +131,11 @@ public final class StateArrival {
         sender.send(List.copyOf(held.keySet()), attempt);
       } catch (IOException | RuntimeException e) {
         // Keep the pieces of this attempt, and the former ones beyond the point that it has
-        // reached. The sender has passed the former ones before that point, so those that it did
-        // not name are outdated. The number of pieces estimates the point.
+        // reached. Pieces arrive in the order of the state. So a former piece before that point is
+        // outdated, unless the sender has named it again, and then it is among this attempt's
+        // pieces. The number of pieces estimates the point: after 3 pieces, the former ones from
+        // the fourth on stay. A wrong estimate does no harm, because a piece is used only if a
+        // sender names its hash.
         retain(Iterables.concat(attempt.pieces, Iterables.skip(former, attempt.pieces.size())));
         throw e;
       }
@@ -253,8 +256,9 @@ public final class StateArrival {
 
   /**
    * Deletes all pieces after a failure, because the disk is full or has damaged one, and returns
-   * the exception to throw. If the thread is interrupted, the replica is only being closed, and the
-   * pieces stay.
+   * the exception to throw. That is a {@code FileSystemException}, which tells the caller that this
+   * replica's own disk has failed, and not the sender. If the thread is interrupted, the replica is
+   * only being closed, and the pieces stay.
    */
   private IOException clearAfter(IOException failure) throws IOException {
     if (Thread.currentThread().isInterrupted()) {
