@@ -159,7 +159,8 @@ public final class Access {
   }
 
   /**
-   * Turns access control on or off.
+   * Turns access control on or off. While it is off, a cluster with TLS requires a client
+   * certificate, so a client that has only a password or token loses its access.
    *
    * @throws RefusedException this client would not be an administrator
    */
@@ -200,7 +201,10 @@ public final class Access {
                     || refusal.code() == RefusalCode.NOT_TRUSTED));
   }
 
-  /** The refusal if this client may not know whether a table of this name exists. */
+  /**
+   * The refusal if this client may not know whether a table of this name exists. It asks a node
+   * where the table is, only to see whether that is permitted, and ignores any other refusal.
+   */
   Optional<Refusal> checkVisible(TableName table) {
     try {
       WhereAnswer unused =

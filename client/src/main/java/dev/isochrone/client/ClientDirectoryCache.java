@@ -138,7 +138,8 @@ final class ClientDirectoryCache implements AutoCloseable {
     if (earlier == null) {
       return fetchOrJoin(preferredServer, deadline);
     }
-    // A fetch that began earlier can miss the change that the caller has just learned of.
+    // A fetch that began earlier can miss the change that the caller has just learned of. So wait
+    // for its end, and then use a fetch that has begun after this call.
     return withDeadline(deadline, earlier)
         .thenCompose(any -> fetchOrJoin(preferredServer, deadline));
   }
@@ -173,6 +174,13 @@ final class ClientDirectoryCache implements AutoCloseable {
   /**
    * Asks for the directory, in the background, if the refusal may mean that it has changed. A
    * region that was lost or failed over can't say so itself, and neither can a node that has left.
+   * So there are two checks, each with its own rate:
+   * <ul>
+   * <li>If the server can't serve and names no other server, its whole region may have failed. The
+   * client asks a node of another region.
+   * <li>A partition may have been split or moved. After {@code NOT_LEADER} the client asks the same
+   * server, and after {@code HOME_UNREACHABLE} any server that answers.
+   * </ul>
    */
   void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {
     // Whether the server's whole region may have failed. Only another region could tell that.

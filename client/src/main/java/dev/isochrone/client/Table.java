@@ -228,9 +228,11 @@ public final class Table {
    * Reads a row and writes its replacement, again and again until no other writer comes between.
    *
    * <p>The write carries both a condition on the version that was read, and the read's causal
-   * context. The condition orders the writers of one region. The context protects versions of other
-   * regions that arrive after the read, and that the condition misses if they are older than its
-   * version.
+   * context, which names the versions of a multi-master row that the read has seen. The condition
+   * orders the writers of one region. But it looks only at the row's greatest version. A version of
+   * another region that arrives after the read can be older than that one, and the condition then
+   * still holds. The context protects such a version: the write replaces only what was read, and
+   * counts as concurrent with the rest.
    */
   WriteAnswer rewrite(KeyForm key, Replacement replacement) throws RefusedException {
     TimeLimit deadline = client.newDeadline();
@@ -266,6 +268,7 @@ public final class Table {
                     .isPresent());
     if (former.isPresent() && next.fields().keySet().containsAll(former.get().fields().keySet())) {
       NavigableMap<String, Value> changes = new TreeMap<>(next.fields());
+      // Removes each field whose value is still the same, so that the changed and new ones remain.
       former.get().fields().forEach(changes::remove);
       try {
         return execute(
@@ -350,7 +353,8 @@ public final class Table {
   /**
    * Groups puts and deletions of different rows by partition. A block costs the servers much less
    * than its single rows, but need not be atomic. In a table that SQL defines, a block is a
-   * transaction in one home. With a write concern, each row is a block of its own.
+   * transaction in one home. With a write concern, each row is a block of its own. So is a row that
+   * can't be routed, or whose key leaves the region for the client to fill in.
    */
   public List<WriteBlock> toBlocks(List<RowWrite> rows) {
     RoutingTable routes = client.routingTable();
@@ -598,6 +602,9 @@ public final class Table {
         options.level().isPresent() || session.isEmpty()
             ? options
             : options.withConsistency(Consistency.SESSION);
+    // A table with residency by home has its rows in several domains, so a range of several
+    // partition keys is read domain by domain. One ordinary scan is used instead if the caller has
+    // named a domain or asks for an order, or if the range or table is of another kind.
     if (options.domain().isPresent()
         || options.order().isPresent()
         || spanned.filter(spec -> spec.placement().isResidentByHome()).isEmpty()) {

@@ -137,9 +137,10 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
   }
 
   /**
-   * Computes the holders of each home after the pending departures. They are the staying regions
-   * that now get any of the rows which that home will have, filled up with the nearest staying
-   * regions.
+   * Computes the holders of each home after the pending departures. A home will have its own rows
+   * and those that it inherits. Each staying region that now gets any of these rows is a holder,
+   * even if that makes more than the table's number of copies. If they are too few, the nearest
+   * staying regions are added.
    */
   private static Map<Region, SortedSet<Region>> nextHolders(
       Directory directory, TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *
  * <p>A table's <b>rule</b> gives each row its home. A rule by hash or by location <b>spreads</b>
  * the rows: it drops the region, and each row goes to one of the rule's remaining regions. Under
- * any other rule, all rows go to one region, the <b>heir</b>.
+ * any other rule, all rows go to one region, the <b>heir</b>, which here takes over in a departure
+ * and not in a failover.
  */
 public final class Succession {
 
@@ -35,8 +36,11 @@ public final class Succession {
   /**
    * The region that takes over a table's rows: the preferred one if it may store them, else the
    * nearest one with a copy, else the nearest one that may store them. Regions that depart
-   * themselves don't count. A failed-over region is the last resort, and only if the departing
-   * region is lost: that failover would otherwise wait for the lost region for good.
+   * themselves don't count.
+   *
+   * <p>A failed-over region is the last resort, and only if the departing region is lost, so that
+   * it has no links to the others any more. Otherwise the departure would lack an heir until that
+   * region's failover has ended, and that failover would wait for the lost region for good.
    *
    * @param directory still contains the region
    * @return empty if no other region may store the rows
@@ -135,9 +139,13 @@ public final class Succession {
   }
 
   /**
-   * Whether a relocation has taken the row from its writer. That is so if the row's home is another
-   * region now, and either the writer does not store that home's rows, or the two homes have
-   * different holders.
+   * Whether a relocation has taken the row from its writer. That is so if the table was relocated,
+   * the row's home is another region than the writer now, and one of the following holds:
+   * <ul>
+   * <li>The writer does not store the rows of the present home.
+   * <li>The present home's rows have other holders than the rows whose home is the writer. A plain
+   * move needs the same holders, so only a relocation can have moved the row.
+   * </ul>
    */
   private static boolean hasLeft(Directory directory, StoredKey key, Region writer) {
     return directory

@@ -215,6 +215,12 @@ final class ControllerReconciler {
     }
   }
 
+  /**
+   * Proposes the next step that brings the two directories in line, or else one of the nodes'
+   * upkeep. It proposes nothing if the global directory has this region's partitions while the
+   * region's own directory is empty. That directory was lost, and must be restored instead of begun
+   * anew.
+   */
   private void reconcileRegion() {
     GlobalDirectoryState global = globalDirectory.state();
     boolean isPublished =
@@ -234,8 +240,10 @@ final class ControllerReconciler {
 
   /**
    * Asks the leader whether the global directory has gone back in time, and gives the answer to the
-   * {@link RevertGuard}. It asks only if there is a sign of that: a server has a newer directory
-   * than this controller, or this controller has a newer one than the voters.
+   * {@link RevertGuard}, which refuses changes of such a directory. It asks only if there is a sign
+   * of that: a server has a newer directory than this controller ({@code isBehind}), or this
+   * controller has a newer one than the voters ({@code isCopyOlder}). Without a sign, it tells the
+   * guard that all is well.
    */
   private CompletableFuture<?> confirmNewestVersion() {
     GlobalDirectoryState global = globalDirectory.state();
@@ -253,8 +261,9 @@ final class ControllerReconciler {
 
   /**
    * Registers this controller's disk in the global directory, and afterwards notes the cluster's id
-   * on the disk. The order matters: earlier releases stored only the cluster's id, so a disk with
-   * that id counts as accepted by the cluster.
+   * on the disk. The order matters. Earlier releases stored only the cluster's id, so a disk with
+   * that id counts as accepted by the cluster. A disk that got the id first would pass for an
+   * accepted one after a restart.
    *
    * @throws RefusedException if the directory has another disk under this name, or a later disk has
    * replaced this one
@@ -267,7 +276,9 @@ final class ControllerReconciler {
       replaced = laterDisk.find();
     }
     if (global.cluster().isEmpty()) {
-      // A disk that replaces a lost one has no directory yet, and registers itself all the same.
+      // A disk that replaces a lost one has no directory yet. It registers itself all the same,
+      // because the voters' leader lets it join, and so get the directory, only once it is
+      // registered.
       if (!isFirstDisk && binding.isDone()) { // Only then the voters' leader lets it join.
         binding = voters.submit(self).thenAccept(outcome -> log(self.getClass(), outcome));
       }

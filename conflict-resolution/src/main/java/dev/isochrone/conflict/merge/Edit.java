@@ -77,7 +77,8 @@ public final class Edit {
 
   /**
    * The edit that writes the values of a conflict record again. They must not have a counter. A
-   * plain field is assigned its newest lost value, and other fields get all their values added.
+   * plain field, which has no {@code type()}, is assigned its newest lost value, and other fields
+   * get all their values added.
    */
   public static Edit repeating(Elements lost) {
     List<Change> changes = new ArrayList<>();
@@ -112,6 +113,8 @@ public final class Edit {
       Set<Value> removed = new HashSet<>(change.removed());
       elements.removeIf(element ->
           change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
+      // A fallback that is left after the removal was written by a write that this writer has not
+      // read. The writer's own fallback could then be outdated, and is left out.
       if (change.field().isFallback() && !elements.isEmpty()) {
         continue; // The row has a later value than the writer has read.
       }
@@ -134,8 +137,11 @@ public final class Edit {
   }
 
   /**
-   * Repeats the value of each plain field under this write's stamp. A concurrent deletion has not
-   * seen that stamp, so the row that survives it still satisfies {@code NOT NULL}.
+   * Repeats the value of each plain field as a fallback under this write's stamp. A concurrent
+   * deletion has not seen that stamp, so the row that survives it still satisfies {@code NOT NULL}.
+   *
+   * <p>A field without elements of its own repeats its former fallback. Whichever of the two the
+   * loop meets first, the field's own value wins.
    */
   private static void renewFallbacks(Map<Field, List<Element>> fields, Stamp stamp) {
     Map<Field, List<Element>> renewed = new HashMap<>();
@@ -181,6 +187,7 @@ public final class Edit {
     Set<Value> added = new HashSet<>(change.added());
     elements.removeIf(element -> added.contains(element.value()));
     added.forEach(value -> elements.add(new Element(change.field(), stamp, value)));
+    // `addAll` is true only if a member is new.
     return !members.addAll(added) || members.size() <= MEMBERS_MAX;
   }
 

@@ -98,6 +98,7 @@ public final class MemberMover {
                 leader.unresponsive().keySet(),
                 List.copyOf(latecomers)),
             ids);
+    // Only followers that are members now and stay members count.
     Optional<MemberId> incomplete =
         leader.followers().keySet().stream()
             .filter(ids::contains)
@@ -194,6 +195,7 @@ public final class MemberMover {
     boolean isOutdated =
         !stepTarget.equals(target)
             && (isAnySilent || joining.filter(member -> !target.contains(member)).isPresent());
+    // A silent follower that is not among the settled members is the one that is joining.
     Set<MemberId> members = group.settledMembers().orElse(Set.of());
     boolean isDead =
         !members.isEmpty()

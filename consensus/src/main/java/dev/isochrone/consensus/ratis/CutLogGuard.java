@@ -27,11 +27,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restricts the votes of a member whose log was cut, that is, shortened because its end was torn or
- * damaged. Such a member may have lost entries that it acknowledged, and could then elect a leader
- * that lacks them. A file beside the log, the {@link CutNote}, records the cut. The member votes,
- * for others or for itself, only as that note admits. The note always admits a candidate whose log
- * ends in a later term than the cut. If the end was only torn, or an operator has accepted the
- * damage, it also admits the candidate with the best log of all members.
+ * damaged. This is unrelated to the cut of a failover. Such a member may have lost entries that it
+ * acknowledged, and could then elect a leader that lacks them. A file beside the log, the {@link
+ * CutNote}, records the member's term at the cut. The member votes, for others or for itself, only
+ * as that note admits.
+ *
+ * <p>The note always admits a candidate whose log ends in a later term than the cut. The leader of
+ * that term had all committed entries and appended its own after them, so such a log
+ * <b>overcomes</b> the cut. If the end was only torn, or an operator has accepted the damage, the
+ * note also admits the candidate with the best log of all members, which has each committed entry
+ * that any member still has.
  *
  * <p>The guard works in both directions. It refuses incoming requests for votes, and it discards
  * the answers to this member's own requests while the member may not lead. The member still asks
@@ -60,8 +65,12 @@ final class CutLogGuard implements ServerInterceptor {
 
     /**
      * Whether this member must not help to elect the request's candidate, because the candidate's
-     * log is behind this member's, or the note does not admit it. The note no longer counts once
-     * the durable state has an entry of a later term.
+     * log is behind this member's, or the note does not admit it. The candidate can be this member
+     * itself. The note admits a candidate as the best one only once {@code ends} has all other
+     * members, except those that an operator has declared lost.
+     *
+     * <p>The note no longer counts once the durable state has an entry of a later term, because
+     * this member then has all committed entries again.
      */
     boolean refuses(RequestVoteRequestProto request, RaftServer.Division self) throws IOException {
       Optional<CutNote> note = CutNote.read(directory);
@@ -100,7 +109,8 @@ final class CutLogGuard implements ServerInterceptor {
 
   /**
    * Deletes the note and the damaged segments of each member that has a checkpoint from a later
-   * term than its cut. Such a member has all committed entries again.
+   * term than its cut. Such a member has all committed entries again. Unlike {@code refuses}, this
+   * waits for a checkpoint, the second copy of the state that survives a loss of the first.
    */
   void deleteOutdated() {
     logs.forEach((group, log) -> {
@@ -121,8 +131,9 @@ final class CutLogGuard implements ServerInterceptor {
    * Notes where the log of the answering member ends, when an answer to this member's own request
    * for a vote arrives.
    *
-   * @throws IOException if the answer must not count, because this member may not lead yet. To pass
-   * on a refused vote instead would end the round before the slowest member has answered
+   * @throws IOException if the answer must not count, because this member may not lead yet. The
+   * answer is not turned into a refused vote, because Ratis would then end the round before the
+   * slowest member has answered, and this member would not learn where that member's log ends
    */
   void onAnswer(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException {
     CutLog log = logs.get(group(request));

@@ -102,7 +102,10 @@ final class SerializedStateMachine<P extends Proposal> {
 
   // Log entries, on Ratis' updater thread
 
-  /** Applies an entry. If this throws, Ratis closes this member and calls {@link #onStopped}. */
+  /**
+   * Applies an entry. If this throws, Ratis closes this member and calls {@link #onStopped}. So a
+   * failure is thrown only while the member is not closing already; otherwise it is only recorded.
+   */
   void apply(LogPosition position, ByteBuffer entry, @Nullable P proposal) {
     synchronized (lock) {
       if (closeRequested && failure != null) {
@@ -130,6 +133,10 @@ final class SerializedStateMachine<P extends Proposal> {
     }
   }
 
+  /**
+   * Applies an entry that directly follows {@code logPosition}, and skips one at or before it. Any
+   * other entry throws, as does a new entry after a failure. Ratis then closes the member.
+   */
   private void applyNext(LogPosition position, ByteBuffer entry, @Nullable P proposal) {
     if (!position.isAfter(logPosition)) {
       if (failure == null) {
@@ -159,7 +166,16 @@ final class SerializedStateMachine<P extends Proposal> {
     leadershipTracker.onElected(currentTerm.getAsLong());
   }
 
-  /** Called on Ratis' updater thread, right after the term's first entry. */
+  /**
+   * Called on Ratis' updater thread, right after the term's first entry. It first reports the loss
+   * of an earlier term, if that is still queued, so that the state machine learns of terms in
+   * order.
+   *
+   * <p>The leadership can be lost on another thread at any moment. {@code tryAnnounce} is false if
+   * this term is lost already, and the state machine then never hears of it. {@code startServing}
+   * is false if the term was lost since {@code tryAnnounce}. The state machine is then still told
+   * that it leads, because it will be told of the loss afterwards.
+   */
   void onLeaderReady(long term) {
     synchronized (lock) {
       reportLossLocked();
@@ -265,11 +281,18 @@ final class SerializedStateMachine<P extends Proposal> {
     }
   }
 
+  /**
+   * Fetches the leader's state, and installs it if it is ahead of this member's. Returns the new
+   * position, or empty if nothing was installed. The fetch and the preparation run without the
+   * lock, so entries can be applied, or the member can fail, in between. Therefore {@code
+   * install(source)} checks both again under the lock.
+   */
   private Optional<LogPosition> fetchAndInstall(MemberId leader, Preparation preparation) {
     synchronized (lock) {
       if (failure != null) {
-        // After a failure, fetch nothing. An install may have stopped half-way. The next start
-        // completes it with the fetched state, which another fetch could delete.
+        // After a failure, fetch nothing. The failure may have been an install that stopped
+        // half-way. The next start completes that install from the state that was fetched for it,
+        // and a new fetch could delete that state.
         return Optional.empty();
       }
     }

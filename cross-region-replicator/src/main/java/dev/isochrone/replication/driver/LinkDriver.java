@@ -222,8 +222,10 @@ final class LinkDriver {
     }
     if (outboxAdvanced.getAndSet(false)) {
       handle(new SenderEvent.OutboxAdvanced(outbox.announced(), settled.getAsLong()));
-      // End the stream if a partition has merged into this one. Sending a batch checks that too.
-      // But if the peer needs a copy after the merge, nothing is announced, and no batch is sent.
+      // End the stream if a partition has merged into this one, because the peer may lack that
+      // partition's rows. The next stream checks the peer's history again. `send` makes the same
+      // check, but that is not enough: if the peer needs a copy after the merge, nothing is
+      // announced, and no batch is sent.
       if (sender.phase() == LinkSender.Phase.STREAMING
           && !outbox.current(source.source()).merged().equals(mergedAtCheck)) {
         handle(new SenderEvent.Broken(session, MERGED));
@@ -231,6 +233,11 @@ final class LinkDriver {
     }
   }
 
+  /**
+   * Passes an event to the sender and performs its actions. Actions add their results to {@code
+   * next} instead of calling this method, so the sender gets the next event only after all actions
+   * of the previous one.
+   */
   private void handle(SenderEvent event) {
     next.add(event);
     while (!next.isEmpty()) {
@@ -264,7 +271,11 @@ final class LinkDriver {
     }
   }
 
-  /** A failed read ends only the stream; the link reports the error and tries again. */
+  /**
+   * Reads changes from the outbox. A read also counts as failed if {@code findWait} says that the
+   * peer may not get these changes yet. A failed read ends only the stream; the link reports the
+   * error and tries again.
+   */
   private SenderEvent read(SenderAction.Read read) {
     try {
       OutboxSlice slice = outbox.read(read.from(), read.bytesMax());
@@ -313,6 +324,8 @@ final class LinkDriver {
     if (open == null) {
       throw new IllegalStateException("no stream to send the batch on");
     }
+    // Describes the sending partition with its splits and merges so far. It hides the field
+    // `sender`.
     ChangeBatch.Source sender = outbox.current(source.source());
     if (!sender.merged().equals(mergedAtCheck)) { // The peer may lack rows of that partition.
       next.add(new SenderEvent.Broken(session, MERGED));

@@ -146,9 +146,12 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /**
-   * The regions whose writes to a table the departure may affect. That is the departing region, if
-   * it writes the table or has done so. If it is lost, they also include the regions that were lost
-   * or failed over before it, because it may have had more of their writes than any other region.
+   * The regions whose writes to a table the departure may affect.
+   *
+   * <p>The candidates are the departing region and, if it is lost, the regions that were lost or
+   * failed over before it. The lost region may have had more of their writes than any other region.
+   * A candidate counts if it is a home of the table. If the departing region is lost, a candidate
+   * also counts if it was a home of rows that have moved on since.
    */
   private List<RegionEntry> writersAtRisk(TableSpec table) {
     return directory.regions().values().stream()
@@ -185,7 +188,8 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   /**
    * The preview for one table. It has two counts: the rows that the departing region wrote, and the
    * rows whose writer is no longer in the directory. A lost region can't count, so the holders of
-   * its rows do.
+   * its rows do. For a lost region, the preview also has the time up to which the writes of all
+   * {@code writersAtRisk} survive.
    */
   private RemovalPreview.TableChange change(TableSpec table, List<Region> newHomes) {
     List<RegionEntry> counting = isLost(departing) ? holders(table, departing) : List.of(departing);
@@ -245,6 +249,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         .orElse(HlcTimestamp.MIN);
   }
 
+  /**
+   * The time up to which a replica has the changes of all partitions of the writer; MIN if it has
+   * not heard of one of them.
+   */
   private static HlcTimestamp frontierOfReplica(ReplicaStatus replica, RegionEntry writer) {
     Map<Integer, HlcTimestamp> frontiers = new HashMap<>();
     replica.arrived().stream()

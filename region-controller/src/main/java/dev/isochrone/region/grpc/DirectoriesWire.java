@@ -186,7 +186,8 @@ public final class DirectoriesWire {
    * What the nodes of a region get: the view that they use, and both directories in the
    * controllers' own encoding. A restore reads these encoded states back from the nodes. If the
    * format level allows it, the global state is sent without its tables and its annex, which travel
-   * apart.
+   * apart. Below the level of {@code LARGE_DIRECTORY_COPIES}, encoded states above {@code
+   * STATES_BYTES_MAX} are left out.
    */
   static FetchedDirectory toCopy(DirectoryView view, Region region) {
     boolean isApart = FormatFeature.TABLES_APART.isOn(view.global().formatLevel());
@@ -286,6 +287,7 @@ public final class DirectoriesWire {
             TableAttributesWire.read(
                 request.getAttributes(), table.attributes(), FieldPath.of("attributes")),
             state.formatLevel());
+    // A caller that uses the names of SQL's columns has named the ttl's column in that way too.
     return new TableCommand.SetAttributes(
         name,
         FieldPath.of("table_id").nonNegative(request.getTableId()),

@@ -115,12 +115,18 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   /**
    * The next step of the first failed-over region that can take one, by the table in the class
    * comment. Below the format level for returning regions, a failover ends in one step.
+   *
+   * <p>Both steps forward need the same two things: the serving regions have all late writes of the
+   * region ({@code findObstacle}), and the region has their freezes of the present home version
+   * ({@code findBehind}). To count again, it must also keep up ({@code findLag}). For the end, it
+   * must instead have the commits that did not wait for it ({@code findUnresolved}).
    */
   private Outcome<HomeCommand> stepOfFirst(GlobalDirectoryState state, List<NodeStatus> nodes) {
     Directory directory = state.directory();
     HomeVersions versions = directory.overrides().versions();
     boolean hasTwoSteps = FormatFeature.RETURNING_REGIONS.isOn(state.formatLevel());
-    // Under another leader, a region may have fallen behind and returned again.
+    // Under another leader, a region may have fallen behind and returned again, at a later home
+    // version. The remembered version would then be too low, so it is forgotten.
     returnedAt.keySet().retainAll(hasFollowed.getAndSet(false) ? Set.of() : versions.returning());
     for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
@@ -152,7 +158,10 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     return waitFor("the cuts and links of " + versions.failovers().keySet());
   }
 
-  /** Finds a region whose writes would wait long if the failed one counted. Pure. */
+  /**
+   * Finds a region whose writes would wait long if the failed one counted. A link whose lag is
+   * unknown counts as too slow. Pure.
+   */
   static Optional<String> findLag(Directory directory, Region failed, List<NodeStatus> nodes) {
     List<Region> senders = serving(directory).stream().map(RegionEntry::region).toList();
     return nodes.stream()
@@ -169,9 +178,13 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
 
   /**
    * Says which serving region has commits that did not wait for the failed region, and that would
-   * be lost if the failed region inherited now. It asks about all regions and then takes the first,
-   * because a question can set the <b>barrier</b> of its region in {@link EarlierCommits}: the time
-   * up to which the failed region must have that region's transactions.
+   * be lost if the failed region inherited now.
+   *
+   * <p>Having the rows of these commits is not enough, because a cut could still revert them. So
+   * the first call of {@code areIn} that finds a region's freeze sets a <b>barrier</b>, the time up
+   * to which the failed region must have resolved that region's transactions. The method uses
+   * {@code reduce} in place of {@code findFirst}, so that it asks about all regions, and their
+   * waits run at the same time.
    */
   private Optional<String> findUnresolved(
       Directory directory, Region failed, List<NodeStatus> nodes) {
@@ -233,7 +246,11 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     return findLacking(region, sender, from -> from.receivedFreeze() >= version, nodes);
   }
 
-  /** Finds a partition that is not known to have made some progress with a sender's changes. */
+  /**
+   * Finds a partition that is not known to have made some progress with a sender's changes. It
+   * judges each partition by the replica that has applied the most. A partition of which no replica
+   * has answered counts as lacking.
+   */
   static Optional<String> findLacking(
       RegionEntry region,
       Region sender,

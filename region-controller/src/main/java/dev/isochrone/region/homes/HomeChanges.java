@@ -94,6 +94,14 @@ final class HomeChanges {
         : unless(checks.checkFormatLevel(), change);
   }
 
+  /**
+   * Moves one scope of a table to another region. {@code present} is the narrowest scope that gives
+   * the rows their home now. It can be wider than the scope that moves: a key that has never moved
+   * has the home of its home value, or else that of the table's rule.
+   *
+   * <p>A request names the home version on which it is based. {@code checkUnmoved} refuses it if
+   * the rows have moved since that version, so that a late repetition never undoes a newer move.
+   */
   private CommandResult<GlobalDirectoryState> move(MoveHome move) {
     TableSpec table = state.tables().get(move.table());
     if (table == null || table.id() != move.id()) {
@@ -136,7 +144,11 @@ final class HomeChanges {
                     List.of(move.to()))));
   }
 
-  /** The moved rows, and the same scope of each index and sequence that can follow them. */
+  /**
+   * The moved rows, and the same scope of each index and sequence that can follow them. Such an
+   * owned table can follow if it has the same home rule, may be changed now, and passes the checks
+   * of a move itself. Otherwise its rows stay where they are, and the move is not refused for that.
+   */
   private List<MovedScope> withOwned(TableSpec table, MovedScope present, MoveHome move) {
     Map<ScopeId, MovedScope> all = new LinkedHashMap<>(Map.of(move.path().scope(), present));
     for (TableSpec owned : scopes.ownedBy(table)) {
@@ -162,6 +174,12 @@ final class HomeChanges {
    * Gives each scope of the region to its table's heir, and marks the region as failed over. The
    * rows of a table without an heir stay. With {@code keepsAll}, the heirs revert none of the
    * region's writes; if the region's cut is open already, such a command only changes that cut.
+   *
+   * <p>Two checks follow the choice of heirs. First, no scope in {@code before} may have moved
+   * since the home version on which the request is based. That list has the scopes that move now,
+   * and those that an earlier failover has taken from this region. Second, no heir may be
+   * <b>barred</b>: DDL went on while that region was away, so it may lack what the DDL wrote. With
+   * {@code keepsAll}, the operator accepts that loss.
    */
   private CommandResult<GlobalDirectoryState> failOver(FailOver command) {
     Region region = command.region();
@@ -212,7 +230,11 @@ final class HomeChanges {
                 change(request, MoveReason.FAILOVER, List.of(region), homesOf(after))));
   }
 
-  /** Marks the region as failed over, and begins a cut if it loses rows of transactional tables. */
+  /**
+   * Marks the region as failed over, and begins a cut if it loses rows of transactional tables and
+   * has no open cut yet. With {@code keepsAll}, the cut gets the maximum time at once, so that no
+   * write is later than the cut.
+   */
   private HomeVersions mark(FailOver command, List<MovedScope> taken) {
     SortedMap<Region, Integer> open = new TreeMap<>(next.failovers());
     open.put(command.region(), next.current());
@@ -226,9 +248,10 @@ final class HomeChanges {
   }
 
   /**
-   * The choices of standbys, in which all other regions avoid this one. A commit over several
-   * regions leaves a copy of each region's writes, an intent, with that region's standby. A failed
-   * region has missed these intents, so the end of its failover must not make it a standby.
+   * The choices of standbys, in which all other regions <b>avoid</b> this one: it inherits their
+   * rows only if no other region can. A commit over several regions leaves a copy of each region's
+   * writes, an intent, with that region's standby. A failed region has missed these intents, so the
+   * end of its failover must not make it a standby.
    */
   private SortedMap<Region, StandbyChoice> avoiding(Region failed) {
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>(next.standbys());
@@ -242,8 +265,14 @@ final class HomeChanges {
     return choices;
   }
 
+  /**
+   * Replaces the choices of standbys. The command has the version of the directory from which these
+   * choices were computed, and changes nothing if the directory has changed since.
+   */
   private CommandResult<GlobalDirectoryState> choose(ChooseStandbys command) {
-    // A change of standbys that begins now names the next home version, which must then exist.
+    // The `since` of a changing choice is the home version from which on commits need both the old
+    // and the new standbys. A change that begins now names the next home version there, so this
+    // command must also raise the home version.
     boolean begins =
         command.choices().values().stream().anyMatch(choice -> choice.since() == next.current());
     return command.version() == state.version()
@@ -264,9 +293,17 @@ final class HomeChanges {
   }
 
   /**
-   * Whether the loss needs a record now. A loss that is already known needs none. The record would
-   * also replace an open cut, so it waits, and the region repeats its report until that cut has
-   * ended.
+   * Whether the loss needs a record now. A loss that is already known needs none.
+   *
+   * <p>In a failed-over region, the loss means that the heirs get only a part of its late writes.
+   * {@code hasGap} tells whether a record since the failover says so. While the failover's cut is
+   * open, a new record would replace that cut, because both are cuts of the same region. So the
+   * record waits, and the region repeats its report until the cut has ended.
+   *
+   * <p>Otherwise {@code hasLoss} decides. The loss is known if a cut of the region has ended at or
+   * after {@code loss.before()}, the time that all lost writes precede. It also counts as known if
+   * the region is failed over, which gets here only without {@code EXACT_LOSSES}. In both cases the
+   * sequences have jumped already.
    */
   private boolean isDue(HomeCommand.RecordLoss loss) {
     HomeVersions versions = homes.versions();
@@ -299,7 +336,10 @@ final class HomeChanges {
 
   /**
    * Notes that a failed-over region is returning, so that writes wait for it again, or takes that
-   * back. Only the former raises the home version. A command for another failover changes nothing.
+   * back if {@code counts} is false. Only a region that begins to count raises the home version.
+   *
+   * <p>The command names its failover by that failover's home version. It changes nothing if the
+   * region's open failover is another one, or if the region is in the wanted state already.
    */
   private CommandResult<GlobalDirectoryState> count(HomeCommand.CountRegion count) {
     SortedSet<Region> returning = new TreeSet<>(next.returning());
@@ -315,12 +355,16 @@ final class HomeChanges {
   }
 
   /**
-   * Ends a failover, unless its cut is open or the region does not count again yet. It is refused
-   * during a departure: failed-over regions are no heirs, so the end could change the heirs of the
-   * departing region.
+   * Ends a failover. The command changes nothing if it names another failover than the region's
+   * open one, if the cut is open, or if the region does not count again yet. The region must count
+   * first so that, by the time it can inherit rows, it has every write that did not wait for it.
    *
-   * <p>After a cut, the end raises the home version. Other regions then wait for the heirs'
-   * freezes, and so for their rewrites, before they serve snapshots.
+   * <p>The end is refused during a departure: failed-over regions are no heirs, so the end could
+   * change the heirs of the departing region.
+   *
+   * <p>If the directory lists any cut, the end raises the home version. Other regions then wait for
+   * the heirs' freezes before they serve snapshots, and so also for the writes by which the heirs
+   * have reverted rows.
    */
   private CommandResult<GlobalDirectoryState> end(EndFailover end) {
     if (!Integer.valueOf(end.version()).equals(homes.versions().failovers().get(end.region()))

@@ -177,7 +177,8 @@ final class LeaderRounds {
 
   /**
    * Takes the steps of the next round. A step that may propose a command is the last of its round,
-   * because the state after it may be unknown.
+   * because all steps of a round see the state from its beginning. A later step would miss the
+   * command's effect, which may even be unknown.
    */
   private synchronized List<Waiting<?>> takeSteps() {
     List<Waiting<?>> steps = new ArrayList<>();
@@ -188,6 +189,12 @@ final class LeaderRounds {
     return steps;
   }
 
+  /**
+   * Runs the steps of a round, after the confirmation.
+   *
+   * @param term the term before the confirmation began. If it has changed since, another controller
+   * may have led in between and granted leases, so the steps are refused
+   */
   private CompletableFuture<Void> run(
       List<Waiting<?>> steps, GlobalDirectoryState state, Optional<Term> term) {
     if (!term().equals(term)) {
@@ -196,6 +203,7 @@ final class LeaderRounds {
     } else if (ledger == null || !ledgerTerm.equals(term)) {
       LOG.info("this controller leads the global directory, and counts leases from now");
       long now = ticker.nanos();
+      // The second argument is how long the election took, as far as this controller knows.
       ledger = new LeaseLedger(now, now - followedNanos.orElse(now));
       followedNanos = OptionalLong.empty();
       ledgerTerm = term;

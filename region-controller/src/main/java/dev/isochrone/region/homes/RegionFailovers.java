@@ -120,7 +120,10 @@ public final class RegionFailovers {
                 : rounds.change(round -> planAndExecute(round, request)));
   }
 
-  /** Checks the failback and, unless this is a dry run, commits it. */
+  /**
+   * Checks the failback and, unless this is a dry run, commits it. It is refused until the region's
+   * failover has ended.
+   */
   public CompletableFuture<Outcome<Failback>> failBack(
       ClusterId cluster, Region region, boolean isDryRun) {
     return controlPlane.withConfirmed(
@@ -160,6 +163,10 @@ public final class RegionFailovers {
         });
   }
 
+  /**
+   * Refuses a region that is unknown, declared lost or revoked. Otherwise the ledger notes the time
+   * of the grant, from which a later failover counts its wait.
+   */
   private static Outcome<Integer> grant(Round round, Region region, NodeId node, int obeyed) {
     GlobalDirectoryState state = round.state();
     if (!state.regions().containsKey(region)
@@ -211,6 +218,10 @@ public final class RegionFailovers {
                 "the lease of " + lost + " has not run out yet; try again"));
   }
 
+  /**
+   * Changes the lease policy. That is refused while a revoked or lost region's lease must still run
+   * out, because the end of that wait is computed from the policy.
+   */
   private CompletableFuture<Outcome<LeaseState>> setLeases(
       Round round, LeasePolicy.Settings settings) {
     Optional<Refusal> overlap =
@@ -241,10 +252,16 @@ public final class RegionFailovers {
    * Tries an order on a copy of the state. The plan has the stage {@code DONE} if the order would
    * change nothing, if the region was failed over since the caller's preview, or if the order
    * concerns only an open cut.
+   *
+   * <p>An order concerns only the cut in two cases. With {@code keepsAll}, it ends the cut's
+   * reverts, and {@code execute} submits it. During a departure, it merely asks what the cut waits
+   * for.
    */
   private Outcome<FailoverPlan> plan(GlobalDirectoryState state, FailoverRequest request) {
     FailoverOrder order = request.order();
-    // A removal waits for an open cut, so it must not keep the operator from asking about the cut.
+    // While a region departs, the directory refuses any failover. But the departure waits for an
+    // open cut, so the operator must still learn what the cut waits for. The order is not tried
+    // then.
     boolean isAboutCut =
         hasOpenCut(state, order) && (order.keepsAll() || !state.departures().pending().isEmpty());
     Outcome<GlobalDirectoryState> tried =
@@ -333,6 +350,9 @@ public final class RegionFailovers {
             "region {} gets no more leases, and is failed over after its last one", order.region());
       }
       round.ledger().revoke(order);
+      // A region is fenced once none of its nodes can have a lease. The ledger keeps the first
+      // order that has revoked a region, so the fenced order can be another one, which `upkeep`
+      // commits.
       Optional<FailoverOrder> fenced = round.ledger().findFenced(state.leases(), round.nowNanos());
       if (!fenced.equals(Optional.of(order))) {
         return done(describe(order, Stage.FENCING, plan.tables(), state));
@@ -351,9 +371,16 @@ public final class RegionFailovers {
 
   /**
    * What the leader does by itself. It runs with each renewal, and once in a lease if there is
-   * none. It puts a new lease policy in force once all nodes obey it, resigns if other regions
-   * can't reach it, revokes a silent region for an automatic failover, and commits the failover of
-   * a region whose lease has run out.
+   * none. It takes these steps:
+   * <ul>
+   * <li>It puts a new lease policy in force once all nodes obey it.
+   * <li>It resigns if only its own region renews, while the leases of all others, at least two,
+   * have run out. Their nodes may be unable to reach this leader.
+   * <li>Otherwise it revokes a silent region for an automatic failover, unless a failover or a
+   * departure is under way. A region is silent if it has not renewed for the configured time, while
+   * all others did so throughout.
+   * <li>It commits the failover of a revoked region whose lease has run out.
+   * </ul>
    */
   private CompletableFuture<?> upkeep(Round round) {
     GlobalDirectoryState state = round.state();
@@ -362,6 +389,7 @@ public final class RegionFailovers {
     if (policy.isOn() && !policy.isInForce() && leaseState(state, ledger).unaware().isEmpty()) {
       return submit(state, new LeaseCommand.EnforceLeases(policy.version()));
     }
+    // Only regions with partitions count, which leaves out witnesses.
     List<Region> regions =
         state.regions().values().stream()
             .filter(region -> region.published().isPresent())
@@ -409,8 +437,9 @@ public final class RegionFailovers {
   }
 
   /**
-   * Tries the command on a copy first. A refused command must stay out of the log, which the first
-   * release may still read.
+   * Tries the command on a copy first, and submits it only if it changes the state. A refused
+   * command must stay out of the log, because controllers of the first release may still read that
+   * log.
    */
   private CompletableFuture<Outcome<GlobalDirectoryState>> submit(
       GlobalDirectoryState state, GlobalDirectoryCommand command) {

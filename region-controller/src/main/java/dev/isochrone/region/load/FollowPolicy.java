@@ -128,6 +128,8 @@ public final class FollowPolicy {
     if (move.rows().isTenant()) {
       tenants.onMoved(move, nanos);
     }
+    // The rows must keep their majority for another period in any case, so a move that fails is not
+    // proposed again at once.
     postpone(move); // It may fail.
   }
 
@@ -181,6 +183,10 @@ public final class FollowPolicy {
     return new Decision(next, new Candidates(candidates, Optional.empty()));
   }
 
+  /**
+   * Adds a round's writes to the counts of each table. A table begins anew if its counts don't fit
+   * its settings any more. Its counts also learn which rows have moved since the last round.
+   */
   private void count(Directory directory, List<Writes> writes, long nanos) {
     List<TableSpec> tables = tables(directory);
     Map<Integer, List<Writes>> written =
@@ -228,6 +234,12 @@ public final class FollowPolicy {
         .or(() -> tenants.ofTable(table, nanos));
   }
 
+  /**
+   * Why these rows must wait, whatever the directory says; empty if they need not. A period is
+   * counted in quarters, and {@code isCurrent} tells whether the majority also holds in the quarter
+   * that has not ended yet. The cool-down applies to the rows' last move, whose home version is
+   * their epoch.
+   */
   private Optional<Judgement> findReasonToWait(
       FollowUsers settings, Majority majority, long nanos) {
     Duration left = settings.period().minus(majority.lasted());
@@ -243,6 +255,11 @@ public final class FollowPolicy {
         .map(coolDown -> waits("the cool-down after their last move ends in " + seconds(coolDown)));
   }
 
+  /**
+   * Judges rows that have no reason of their own to wait. It asks the directory whether it would
+   * accept the move, and remembers the answer. Candidates come busiest first within each table, so
+   * those use up the round's checks.
+   */
   private Judgement judge(
       TableSpec table,
       Majority majority,

@@ -157,9 +157,10 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   record Seal(String id, int after, HlcTimestamp at) implements CommitCommand {}
 
   /**
-   * Ends a commit whose fence has ended.
+   * Ends a commit whose fence has ended, and shows its changes.
    *
-   * @param change has the commit's id, and the time of that fence. It is empty after a decision
+   * @param change has the commit's id, and the time of that fence. After a decision, it lists no
+   * tables, because the directory has them from {@code Decide}
    */
   record Publish(int fence, DefinitionCommand change) implements CommitCommand {
     @Override

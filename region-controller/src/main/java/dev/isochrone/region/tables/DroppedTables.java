@@ -78,6 +78,11 @@ public record DroppedTables(GlobalDirectoryState state) {
                     .anyMatch(table -> kept.attributes().links().parents().contains(table.name())));
   }
 
+  /**
+   * Whether a kept table is a predecessor of a table, or one of its indexes or sequences that was
+   * dropped without it. In the second case, the kept table's group has only internal tables, that
+   * is, none with rows of users.
+   */
   private boolean isPastOf(TableSpec kept, TableSpec table) {
     return isReplacedBy(kept, table)
         || (kept.attributes().links().isOwnedBy(table.name())
@@ -85,8 +90,9 @@ public record DroppedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * Whether a kept table is a predecessor of a table. A restored table may have the same first id
-   * too, but no load has made it, so it has no time of a load.
+   * Whether a kept table is a predecessor of a table: it has the same first id and a lower id, and
+   * a load has made the table. The last part excludes a restored table, which may have the same
+   * first id too, but has no time of a load.
    */
   private static boolean isReplacedBy(TableSpec kept, TableSpec table) {
     return kept.firstId() == table.firstId()
@@ -96,14 +102,16 @@ public record DroppedTables(GlobalDirectoryState state) {
 
   /**
    * Drops a table for a caller outside SQL, and keeps it. A table that can't be kept this way goes
-   * to the plain drop, which removes or refuses it.
+   * to the plain drop, which removes or refuses it. That is a table that is missing, hidden,
+   * without history, defined by SQL, or in a staged commit.
    */
   CommandResult<GlobalDirectoryState> keep(TableCommand.KeepDropped drop) {
     TableChanges changes = new TableChanges(state);
     Optional<TableSpec> found = changes.find(drop.table(), drop.id());
-    // If a kept table has this name and id, the drop is a repetition. The exception is a
-    // predecessor of the table in use, because a caller may still have the id that the table had
-    // before a load.
+    // If a kept table has this name and id, the drop is a repetition, and changes nothing. The
+    // exception is a predecessor of the table in use, which only a format level with `keepsAll`
+    // keeps. A caller may still have the id that the table had before a load, and then means the
+    // table in use.
     if (find(drop.table(), drop.id())
         .filter(kept -> !keepsAll() || found.filter(table -> isReplacedBy(kept, table)).isEmpty())
         .isPresent()) {
@@ -167,6 +175,10 @@ public record DroppedTables(GlobalDirectoryState state) {
             .anyMatch(other -> other.attributes().links().parents().contains(table.name()));
   }
 
+  /**
+   * Keeps tables under one time of their drop. That time is after those of all kept tables, even if
+   * the clock has gone back, because {@code group} tells drops apart by their times.
+   */
   private GlobalDirectoryState keepTogether(List<TableSpec> tables, HlcTimestamp now) {
     GlobalDirectoryState room = withRoomFor(tables.size());
     HlcTimestamp at =
@@ -296,6 +308,7 @@ public record DroppedTables(GlobalDirectoryState state) {
   Optional<GlobalDirectoryState> withoutOneGroup() {
     Map<TableName, Long> drops =
         all().collect(Collectors.groupingBy(DroppedTables::formerName, Collectors.counting()));
+    // False sorts first, so the names that were dropped too often come before all others.
     return all()
         .min(
             Comparator.comparing((TableSpec table) ->

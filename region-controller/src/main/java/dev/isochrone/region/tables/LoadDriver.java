@@ -122,7 +122,8 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
 
   /**
    * Returns a time after all writes to the tables, if each region that may hold them obeys the last
-   * step and has all earlier writes.
+   * step and has all earlier writes. It also makes sure that no failover can revert these writes.
+   * Otherwise the refusal says what the load waits for.
    */
   private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
       GlobalDirectoryState state, List<Open> all) {
@@ -148,8 +149,10 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
                         .toList(),
                     homeVersion);
     GlobalDirectoryState known = controlPlane.global();
-    // Any directory with this home version will do, so the leader need not confirm its own. A
-    // region that a later directory adds begins with the changed tables.
+    // A leader whose directory has this home version need not confirm with a majority that its
+    // directory is the newest. The check needs the regions that may hold the tables. A newer
+    // directory could add a region, but that region begins with the changed tables, and so needs no
+    // fence.
     return (controlPlane.isGlobalLeader()
             && known.homes().versions().current() >= homeVersion
             && controlPlane.checkCluster(cluster).isEmpty())
@@ -170,6 +173,8 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
   /** Rolls back the loads that are silent or can't commit. */
   @Override
   protected void attemptAll(GlobalDirectoryState state) {
+    // One entry for each hidden table of a load. Staged commits also have hidden tables, but
+    // CommitDriver watches those.
     List<Open> all =
         state.sqlTables().inLoads().stream()
             .filter(table -> table.isHidden() && !ClosedTables.isStaged(table))

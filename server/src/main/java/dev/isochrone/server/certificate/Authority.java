@@ -209,6 +209,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   private static byte[] extensions(Subject subject, PublicKey key, Issuer issuer) {
     List<byte[]> all = new ArrayList<>();
     boolean signs = subject.purpose() == Purpose.AUTHORITY;
+    // An authority is marked as such, with a path length of 0: it signs no further authorities.
     all.add(
         critical(
             "2.5.29.19",

@@ -167,7 +167,9 @@ public final class DirectoryCache implements AutoCloseable {
   /**
    * Schedules the next request, usually at once: moved rows pause until nodes know of their move,
    * so a request should always be waiting at a controller. It waits for the rest of the pause after
-   * a refusal, and after two early answers in a row without a newer directory.
+   * a refusal, and after two early answers in a row without a newer directory. An answer is early
+   * if it arrives before the pause is over. Without that wait, a controller that always answers at
+   * once would be asked in a busy loop.
    */
   private void fetchAgain(boolean isNewer, long restNanos) {
     boolean isEarlyWithoutNews = !isNewer && restNanos > 0;
@@ -192,12 +194,18 @@ public final class DirectoryCache implements AutoCloseable {
     ((Outcome.Done<Optional<FetchedDirectory>>) answer).value().ifPresent(this::updateIfNewer);
   }
 
+  /**
+   * Saves a directory and then uses it, if it supersedes the current one. That is so if it belongs
+   * to the same region of the same cluster, neither its global nor its regional version is older,
+   * and one of these versions, or the state of the region, is newer.
+   */
   private void updateIfNewer(FetchedDirectory copy) {
     Optional<FetchedDirectory> current = newest;
     if (current.isPresent() && !copy.supersedes(current.get())) {
       return;
     }
-    // A directory that lacks keys is not taken, except for its access policy.
+    // The node could not read its disk with a directory that lacks encryption keys which it still
+    // needs. So it keeps its current directory, and takes only the access policy of the new one.
     if (current.isPresent() && !copy.keepsKeysOf(current.get(), oldestKeyNeeded)) {
       newest = Optional.of(current.get().with(copy.access()));
       reportLostKeys(copy.region());

@@ -157,6 +157,9 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     return current.withId(id).filter(subject -> !subject.isErased() && isNeeded.test(subject));
   }
 
+  /**
+   * Makes one attempt to unwrap a key. After a failure, the next attempt comes {@code delay} later.
+   */
   private void load(Subject subject, Duration delay) {
     try {
       onLoaded(

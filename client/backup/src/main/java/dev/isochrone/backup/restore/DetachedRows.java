@@ -52,9 +52,16 @@ final class DetachedRows {
    * Says why a restore can't set a foreign key to null; empty if it can. The restore runs outside
    * the nodes, so it can neither evaluate expressions nor choose homes.
    *
-   * <p>The key's columns must be nullable plain fields, and none of these may depend on them: a
-   * check, a foreign key that refers to them, a {@code MATCH FULL} key that would become partly
-   * null, or an index whose new entries the restore can't compute or can't be sure are unique.
+   * <p>The key's columns must be nullable plain fields, and none of these may depend on them:
+   * <ul>
+   * <li>a check
+   * <li>a foreign key that refers to them
+   * <li>a {@code MATCH FULL} key that would become partly null
+   * <li>an index whose new entries the restore can't compute: it has an expression or a predicate,
+   * is inverted, or has keys that begin with the name of a residency domain
+   * <li>a unique index that has these columns only outside its keys, so that the restore can't be
+   * sure that the new entries are unique
+   * </ul>
    */
   static Optional<String> findObstacle(Schema schema, Reference reference) {
     Table child = reference.child();

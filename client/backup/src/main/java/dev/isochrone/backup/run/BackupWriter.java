@@ -138,6 +138,8 @@ public final class BackupWriter {
           "%s has the backup of %s, not of %s; choose an empty place"
               .formatted(archive, previous.source(), source));
     }
+    // The next manifest, with a new writer's id. An earlier writer that still runs finds this id at
+    // its next commit, and stops.
     this.manifest = previous.after(previous, context.ids.getAsLong());
     this.away =
         previous.branches().stream()
@@ -151,7 +153,10 @@ public final class BackupWriter {
             : Optional.of(archive.readCatalog(previous, HlcTimestamp.MAX));
   }
 
-  /** Begins a backup, or takes it over from any other writer. */
+  /**
+   * Begins a backup, or takes it over from any other writer. It starts again if another process has
+   * stored a manifest under the same number meanwhile.
+   */
   public static BackupWriter open(Context context, Archive archive)
       throws IOException, RefusedException {
     context.source.findAway(); // Otherwise a frozen region could use up the time for the catalog.
@@ -225,8 +230,10 @@ public final class BackupWriter {
   }
 
   /**
-   * Whether a table was renamed, dropped or replaced during the round. A feed that asks for the old
-   * name is refused as if the history were gone, and that refusal must not end the chain.
+   * Whether a table was renamed, dropped or replaced during the round: its name no longer leads to
+   * its id, or the catalog's recent changes show that it had another name, as after a rename and a
+   * rename back. A feed that asks for the old name is refused as if the history were gone, and that
+   * refusal must not end the chain.
    */
   private boolean hasLostItsName(TableSpec table) {
     return catalog.directory().table(table.name()).filter(now -> now.id() == table.id()).isEmpty()
@@ -296,13 +303,15 @@ public final class BackupWriter {
       round.onProblem(reader, "the rows of a subject can't be sealed, because " + e.getMessage());
       return 0;
     }
-    // A scan of the present that has just ended stands for the moments from now on. `scanned` marks
-    // that by setting `upTo` to MAX.
+    // A scan of the present that has just ended stands for the moments from now on. `isScanOf` is
+    // true for a complete scan, and `scanned` marks it by setting `upTo` to MAX. So a complete scan
+    // without that mark has ended in this round.
     if (chain.isScanOf(reader.table()) && !chain.upTo().equals(HlcTimestamp.MAX)) {
       chain = chain.scanned(catalog.at());
     }
-    // Reports a feed that stands still. An unchanged time alone does not show that, because all
-    // rows of a large transaction have one time, and can take several rounds.
+    // Reports a feed that stands still: the base is complete, this round has brought no rows and no
+    // later time, and the chain is more than STALL behind. An unchanged time alone does not show
+    // that, because all rows of a large transaction have one time, and can take several rounds.
     if (chain.hasBase()
         && rows.isEmpty()
         && chain.upTo().equals(reader.savedUpTo())
@@ -422,11 +431,18 @@ public final class BackupWriter {
   }
 
   /**
-   * The time from which a table counts as not backed up; MAX if it is gone and needs no more
-   * reading. For a table without a feed, that is two scan intervals after its last scan.
+   * The time from which a table counts as not backed up:
+   * <ul>
+   * <li>MAX if the table is gone and needs no more reading. It needs more only while its last chain
+   * with a base still follows a feed.
+   * <li>Without a complete base, the time since which the table belongs into the backup, but at
+   * least the floor.
+   * <li>With a feed, the time up to which the chain has its changes.
+   * <li>Without a feed, two scan intervals after its last scan.
+   * </ul>
    *
-   * <p>The restorable moments alone would not show this, because an old scan and an old copy of the
-   * erasures leave all moments restorable.
+   * <p>The restorable moments alone would not show that a table is overdue, because an old scan and
+   * an old copy of the erasures leave all moments restorable.
    */
   private HlcTimestamp overdueSince(SavedTable table) {
     Optional<Chain> chain = table.lastWithBase();

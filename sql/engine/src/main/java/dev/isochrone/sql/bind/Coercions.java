@@ -63,9 +63,11 @@ public final class Coercions {
    * use.
    */
   private Optional<Scalar> find(Scalar value, Type type, Casts.Use use) {
+    // A row of any type is accepted as a `record` unchanged.
     if (value.type().isRow() && type.equals(Types.RECORD)) {
       return Optional.of(value);
     }
+    // An untyped ROW(...) becomes a composite type field by field.
     Optional<Scalar> plain =
         Form.ROW.isOf(value) && value.type().is(Types.RECORD) && type.isComposite()
             ? Optional.of(row(value.operands(), type.base(), use))
@@ -73,6 +75,7 @@ public final class Coercions {
     if (!type.hasDomains()) {
       return plain;
     }
+    // A value that has the type already has passed the checks of its domains.
     return value.type().equals(type)
         ? Optional.of(value)
         : plain.map(found -> checked(found, type, use == Casts.Use.EXPLICIT));
@@ -94,7 +97,8 @@ public final class Coercions {
 
   /**
    * Converts the fields of {@code ROW(...)} to those of a composite type. Untyped parameters in the
-   * row have become text by now, so they get an explicit cast.
+   * row have become text by now, so they get an explicit cast. A field without a cast is left out,
+   * so one comparison of sizes finds both that and a wrong number of fields.
    */
   private Scalar row(List<Scalar> values, Type type, Casts.Use use) {
     List<Scalar> fields = new ArrayList<>();
@@ -144,6 +148,11 @@ public final class Coercions {
     return resolver.context().collation().orElse(Collation.C);
   }
 
+  /**
+   * Converts a value by a cast, without the checks of domains. A value of the wanted type needs
+   * none. Neither does one that differs only by a modifier which the wanted type lacks, such as a
+   * {@code varchar(5)} where a {@code varchar} is wanted, unless the cast is explicit.
+   */
   private Optional<Scalar> convert(Scalar value, Type type, Casts.Use use) {
     Scalar typed = value.type().equals(Types.UNKNOWN) ? adopt(value, type) : value;
     boolean isExplicit = use == Casts.Use.EXPLICIT;

@@ -72,6 +72,12 @@ public record ExprBinder(
   /**
    * Binds a condition that selects rows, so null and false are the same to it. Returns its
    * conjuncts.
+   *
+   * <p>Because null counts as false, two comparisons of a row with a subquery can become subqueries
+   * that the planner can search: {@code (a, b) = ANY (SELECT ...)}, with any operator, becomes an
+   * {@code EXISTS}, and {@code (a, b) NOT IN (SELECT ...)} becomes a {@code NOT EXISTS}. An {@code
+   * EachRow} is a comparison with {@code ANY} or {@code ALL} rows of a query, and the parser gives
+   * {@code IN} as {@code = ANY}.
    */
   public List<Scalar> conditions(Expr expr) {
     if (expr instanceof Expr.Junction junction && junction.isAnd()) {
@@ -219,6 +225,10 @@ public record ExprBinder(
     };
   }
 
+  /**
+   * Binds a cast. {@code ARRAY[...]} under a cast to an array type has each element cast
+   * separately, so its elements need no common type of their own, and there may be none.
+   */
   private Scalar cast(Expr.Cast cast) {
     Type type = binding.resolver().within(scope).type(cast.type());
     if (cast.operand() instanceof Expr.ArrayOf array && type.element().isPresent()) {
@@ -237,6 +247,10 @@ public record ExprBinder(
     return coercions().explicit(bind(cast.operand()), type);
   }
 
+  /**
+   * Binds {@code IS [NOT] NULL}, {@code UNKNOWN}, {@code TRUE} or {@code FALSE}. {@code x IS TRUE}
+   * becomes {@code NOT (x IS DISTINCT FROM TRUE)}, which is false for a null instead of null.
+   */
   private Scalar is(Expr.Is is) {
     if (is.test() == Expr.Is.Test.NULL || is.test() == Expr.Is.Test.UNKNOWN) {
       Scalar operand =

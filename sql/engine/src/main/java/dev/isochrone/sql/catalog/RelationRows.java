@@ -30,6 +30,10 @@ final class RelationRows {
 
   private RelationRows() {}
 
+  /**
+   * Fills {@code pg_class}. The kinds are PostgreSQL's: r is a table, m a materialized view and v a
+   * view. A relation has a row type, with its own OID, if the schema has such a type.
+   */
   static void classes(Visible visible, Rows rows) {
     new DumpGaps(visible).addStandIns(rows);
     for (RelationEntry entry : visible.entries()) {
@@ -73,6 +77,11 @@ final class RelationRows {
         .isPresent();
   }
 
+  /**
+   * Adds the columns of {@code pg_class} that only tables have. {@code relnatts} counts dropped
+   * columns too, as in PostgreSQL. The options of a placement are left out for a dump, and for a
+   * partitioned table.
+   */
   private static void describe(Visible visible, Table table, Rows.Row row) {
     DumpForm dump = new DumpForm(visible);
     row.set("relnatts", table.definition().lastNumber())

@@ -71,6 +71,7 @@ final class NewTables {
    */
   private static void setLaterOptions(Editor editor, QualifiedName name, List<Option> written) {
     TableOptions options = TableOptions.ofTable(written, editor.context());
+    // A locality or a multi-master policy decides where the table's sequences have their homes.
     if (options.hasLocality() || options.has("policy")) {
       Edit view = editor.view();
       Table table = created(view, name);
@@ -94,6 +95,11 @@ final class NewTables {
         new QualifiedName(name.at(), Optional.of(edit.namespaceFor(name).name()), name.name()));
   }
 
+  /**
+   * Builds the table in the draft. It begins with a hidden key, and then gets its defaults, checks,
+   * keys and indexes. Foreign keys follow these, because one may refer to a key of the table
+   * itself.
+   */
   private static void create(Edit edit, Definition.CreateTable create) {
     String schema = edit.namespaceFor(create.name()).name();
     if (!edit.isFree(schema, create.name().name(), create.ifNotExists())) {
@@ -114,6 +120,7 @@ final class NewTables {
     Optional<Constraint.Key> primary = keys.stream().filter(Constraint.Key::isPrimary).findFirst();
     Table table = begin(edit, schema, create.name().name(), fields, options);
     edit.context().workspace().temporary().setAction(table, create.onCommit());
+    // The columns of the primary key, if the rows can be stored under it; otherwise empty.
     List<Integer> key =
         primary
             .map(each -> Indexes.columnsOf(table, each))
@@ -138,7 +145,9 @@ final class NewTables {
       if (constraint instanceof Constraint.ForeignKey foreign) {
         Reference reference =
             Constraints.addForeignKey(edit, edit.current(table), foreign, /* isValid= */ true);
-        // The table gets its locality later, so only the option tells which key gives the homes.
+        // The table gets its locality later, so only the option `home_of` tells which foreign key
+        // will give the rows their homes. That key's parents are in the child's home. Those of any
+        // other key may be in other regions.
         if (!foreign.columns().equals(options.names("home_of"))) {
           Constraints.noteRemoteParents(edit, reference);
         }
@@ -247,6 +256,7 @@ final class NewTables {
       TableOptions options = TableOptions.ofTable(create.options(), session);
       Table empty = begin(edit, schema, create.name().name(), fields, options);
       MultiMasterTables.declare(edit, empty, options);
+      // The new table will hold values of the query's tables, and so must keep their residency.
       Residency.requireKept(ImmutableList.copyOf(query.site().tables()), empty);
       session.functions().checkTarget(empty);
       query.site().targets().add(empty);
@@ -275,7 +285,8 @@ final class NewTables {
   }
 
   private static long fill(RowWriter writer, Table table, Result result) {
-    // The table may have a hidden column.
+    // The table may have a hidden column after those of the query, so the rows are padded with
+    // nulls.
     Iterator<@Nullable Object[]> rows =
         Iterators.transform(result.rows(), row -> Arrays.copyOf(row, table.columns().size()));
     long count = 0;

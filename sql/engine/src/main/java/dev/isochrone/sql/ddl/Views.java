@@ -176,11 +176,19 @@ final class Views {
     }
   }
 
-  /** Whether two types differ only in a {@code COLLATE "C"}, which release 0.3.0 did not store. */
+  /**
+   * Whether two types differ only in a {@code COLLATE "C"}, which release 0.3.0 did not store.
+   * Without this exception, a view of that release could not be replaced by its own text.
+   */
   private static boolean isOldC(Type stored, Type next) {
     return next.rules().isAscii() && next.withoutCollation().equals(stored);
   }
 
+  /**
+   * Whether one of these relations is the target, or is a view that reads the target, directly or
+   * through other views. The keys of {@code widths} are the OIDs of all relations that a view
+   * reads.
+   */
   private static boolean reaches(Schema schema, Set<Integer> oids, View target) {
     return oids.contains(target.oid())
         || oids.stream()
@@ -216,7 +224,10 @@ final class Views {
     return requireNonNull(view.definition().uses().get(relation.spec().name()));
   }
 
-  /** Whether the query of a view can still be bound, and has the same types. */
+  /**
+   * Whether the query of a view can still be bound in this schema, and has the same types. It is
+   * bound as for a reader of the view, so each relation shows only the columns within its width.
+   */
   static boolean isIntact(Edit edit, Schema schema, View view) {
     Context context = new StoredContext(edit.context(), schema, view.searchPath());
 
@@ -236,8 +247,13 @@ final class Views {
   }
 
   /**
-   * Whether the names in a view's text still mean the columns that it used. If later columns make
-   * the text ambiguous, only {@link #isIntact} can judge it.
+   * Whether the names in a view's text still mean the columns that it used. This method plans the
+   * text as a new query, which sees all present columns, and compares the column numbers. For
+   * example, a column that was dropped and added again has its old name, but another number.
+   *
+   * <p>The new query also sees columns that were added after the view, and these can make a name
+   * ambiguous. If it can't be planned, the result is true, and only {@link #isIntact} can judge the
+   * view. So callers must check both.
    */
   static boolean hasSameColumns(Edit edit, Schema schema, View view) {
     Context context = new StoredContext(edit.context(), schema, view.searchPath());

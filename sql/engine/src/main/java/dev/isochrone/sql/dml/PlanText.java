@@ -136,9 +136,18 @@ final class PlanText {
   }
 
   /**
-   * Adds a node with all that it runs. A {@code Remote} sends its input to the partitions; if it
-   * can't now, the input prints as work of the gateway. ", for many rows" marks one whose scan
-   * first tries an index, in case only few rows match.
+   * Adds a node with all that it runs. The special cases are:
+   * <ul>
+   * <li>A {@code Remote} sends its input to the partitions; if it can't now, the input prints as
+   * work of the gateway. ", for many rows" marks one whose scan first tries an index, in case only
+   * few rows match.
+   * <li>A {@code Fallback} has a fast plan, and a slow one that runs only after the fast one has
+   * failed. Only the fast plan is printed.
+   * <li>A {@code Lock} whose scan reads and locks its row in one request gets no line. The scan's
+   * line says "Lock" instead.
+   * <li>A {@code Probe} is the hash table of a join. Its input runs at the gateway. If the join is
+   * inside a fragment, these rows are sent to the partitions, which prints as ", broadcast".
+   * </ul>
    */
   private void add(Node node, Place place) {
     switch (node) {
@@ -165,6 +174,11 @@ final class PlanText {
     }
   }
 
+  /**
+   * Adds a node that tries to read only the first rows of an index, as for {@code ORDER BY ...
+   * LIMIT}, and otherwise runs the ordinary plan, its fallback. If the transaction can't read the
+   * index in order, only the fallback is printed.
+   */
   private void shortcut(Shortcut shortcut, Place place) {
     if (!shortcut.canTry(run)) {
       add(shortcut.fallback(), place);
@@ -177,6 +191,11 @@ final class PlanText {
     add(shortcut.fallback(), below.below());
   }
 
+  /**
+   * Adds the side of a join that looks up rows by a key. Inside a fragment, a lookup is possible
+   * only if its rows are in the same partition as the scanned row. Otherwise the join uses a hash
+   * table of the same rows, so that plan is printed.
+   */
   private void lookup(KeyLookup lookup, Place place) {
     boolean isColocated =
         place.chain().filter(chain -> Colocation.of(chain).holdsFor(lookup, store)).isPresent();
@@ -195,6 +214,11 @@ final class PlanText {
     addSubqueries(lookup, below);
   }
 
+  /**
+   * Adds a node of any other kind. A scan's line also names its regions. A node with an empty
+   * description gets no line, and its inputs take its indentation. The plan of a common table is
+   * printed only below its first use.
+   */
   private void addOther(Node node, Place place) {
     String line = node.describe(scalars);
     Node source = node instanceof OrderedRead ordered ? ordered.scan() : node;
@@ -217,6 +241,10 @@ final class PlanText {
     addSubqueries(node, inner);
   }
 
+  /**
+   * Adds the subqueries of a node that are not printed yet. A subquery that reads no value of the
+   * outer row runs once, at the gateway. Any other runs where its node runs.
+   */
   private void addSubqueries(Node node, Place place) {
     for (Subquery subquery : Scalars.subqueries(node.scalars()).filter(shown::add).toList()) {
       boolean isOnce = subquery.outerSlots().isEmpty();

@@ -100,6 +100,11 @@ final class Upserts {
     write(rows);
   }
 
+  /**
+   * Writes a batch, or a part of one. If {@code tryFind} can't find all conflicts at once, it
+   * returns an empty list and holds no new locks, and the parts are tried separately. While {@code
+   * known} has further rows, writes wait; otherwise each is sent at once.
+   */
   private void write(List<@Nullable Object[]> rows) {
     if (rows.size() >= BATCH_ROWS_MIN && canBatch()) {
       known = conflicts.tryFind(rows).iterator();
@@ -123,7 +128,9 @@ final class Upserts {
   }
 
   /**
-   * Whether the writes of a batch may wait. They may not if a trigger or function could miss them.
+   * Whether the writes of a batch may wait. They may not if a trigger or function could miss them:
+   * the triggers of the inserts or of the updates are <b>stepwise</b>, that is, must see each
+   * earlier row written, or an expression of the clause may use tables.
    */
   private boolean canBatch() {
     return conflicts.canFind()
@@ -144,6 +151,8 @@ final class Upserts {
   }
 
   private void insert(@Nullable Object[] row) {
+    // The row has a unique value that a waiting update gives up or takes, so that update must be
+    // written first.
     if (conflicts.dependsOnUpdates(row)) {
       flush();
     }
@@ -157,6 +166,8 @@ final class Upserts {
 
   private void update(@Nullable Object[] existing, @Nullable Object[] row) {
     Key key = RowCodec.keyOf(existing);
+    // The statement has written this row already: either this object has, or the statement hides an
+    // own write of the row from its reads.
     if (written.contains(key) || run.context().transaction().table(table.spec()).isHidden(key)) {
       throw SqlState.CARDINALITY_VIOLATION
           .error("ON CONFLICT DO UPDATE command cannot affect row a second time")
@@ -181,8 +192,9 @@ final class Upserts {
     writer.homes().follow(table, existing, updated);
     changed.add(updated, /* isConflict= */ true);
     boolean isAlone = !known.hasNext() && newVersions.isEmpty();
-    // The update may change the conflicts of the later rows, which must then be looked up one by
-    // one.
+    // `beforeUpdate` flushes first if this update shares a unique value with a waiting one. It
+    // returns false if the update takes a value for which the batch has searched. The conflicts of
+    // the later rows may then differ, and must be looked up one by one.
     if (!isAlone && !conflicts.beforeUpdate(existing, updated, this::flush)) {
       known = Collections.emptyIterator();
     }
@@ -214,10 +226,12 @@ final class Upserts {
   }
 
   /**
-   * Inserts the waiting rows. A deletion may have left a claim behind, which names an absent row.
-   * Another transaction can insert that row, and take the claim, after the search for conflicts.
-   * The duplicate key is then reported as a conflict of transactions, so that the statement runs
-   * again and finds the row.
+   * Inserts the waiting rows, and turns one kind of duplicate key into a serialization failure. A
+   * claim reserves a unique value for one row. A deletion may have left a claim behind, which names
+   * an absent row, so the search for conflicts finds no row. Another transaction can insert that
+   * row, and take the claim, after that search. The insert here then meets a duplicate key,
+   * although {@code ON CONFLICT} should have handled it. After the serialization failure, the
+   * statement runs again and finds the row.
    */
   private void insertNewRows() {
     try {

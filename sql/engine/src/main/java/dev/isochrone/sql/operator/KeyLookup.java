@@ -100,6 +100,11 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     return path.index().isKey() || path.isCovered() ? Costs.ROW : Costs.KEY;
   }
 
+  /**
+   * Returns the partners of the present outer row. They come from the prefetched batch if that has
+   * the row's key, and otherwise from a lookup of their own, unless that lookup's cost lets {@code
+   * byHash} take over.
+   */
   @Override
   public Cursor open(Execution run) {
     Progress progress = run.once(this, Progress::new);
@@ -213,16 +218,25 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
   /**
    * Adds the cost of a lookup, and decides whether the hash table takes over.
    *
-   * <p>It always does if the transaction can't use the index. Otherwise the scan for the hash table
-   * must be cheaper or preferred, and {@code enable_seqscan} must allow it. The scan must also ask
-   * no other regions than the statement does anyway, and must not widen what a commit validates.
+   * <p>It always does if the transaction can't use the index. Otherwise all of this must hold:
+   * <ul>
+   * <li>The lookups have cost more than the scan for the hash table would, or the planner prefers
+   * that scan and the outer rows have filled a batch.
+   * <li>The commit does not validate reads. It would have to validate the whole table instead of a
+   * few keys.
+   * <li>{@code enable_seqscan} allows a scan.
+   * <li>The scan asks no further regions. If the statement names the rows' homes, the scan must
+   * stay within them. Otherwise its regions must be among those that the lookups have asked, or
+   * that other scans of the statement ask anyway.
+   * </ul>
    */
   private boolean turnsToHash(Lookup lookup, Progress progress, Execution run) {
     Context context = run.context();
     Set<Region> homes =
         scan.hasKnownRowHomes() ? Set.of() : TableReader.homes(context.store(), lookup);
     progress.homes.addAll(homes);
-    // A lookup pays a round trip only if it is strong and asks another region.
+    // A lookup pays a round trip only if it is strong and asks another region. With homes by row,
+    // only the rows that were found tell which regions it asks, so the regions so far count.
     double trip =
         (scan.table().isByRow() ? progress.homes : homes)
                     .stream().allMatch(context.store().region()::equals)

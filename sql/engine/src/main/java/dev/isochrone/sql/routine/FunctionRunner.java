@@ -94,6 +94,7 @@ public final class FunctionRunner implements Functions {
     if (function.definition().isStrict() && Arrays.asList(arguments).contains(null)) {
       return null;
     }
+    // The arguments may come from the caller's tables if they read a column or have a subquery.
     return invoke(
         function,
         call.site(),
@@ -252,6 +253,8 @@ public final class FunctionRunner implements Functions {
   Returned run(EmbeddedSql sql, Frame frame, long rowsMax, boolean usesRows) {
     context.checkCancelled();
     Host.Plan plan = plan(sql, frame);
+    // A plan has a command only for a query, a write or a call. Any other statement, such as DDL,
+    // counts as a write here.
     if (!isVolatile && plan.command().map(Command::isWrite).orElse(true)) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "only queries without locks are allowed in a non-volatile function");
@@ -290,6 +293,12 @@ public final class FunctionRunner implements Functions {
         });
   }
 
+  /**
+   * Checks a function's body without running it. A body in the language SQL is validated. Any other
+   * is planned with declared variables, unless their types are unknown; it is then only parsed.
+   * That is so if the function is polymorphic, or if a trigger function comes without a trigger's
+   * call, or another function with one.
+   */
   @Override
   public List<BodyError> verify(UserFunction function, Optional<TriggerCall> call) {
     BodyCheck check = new BodyCheck(this, host);

@@ -196,6 +196,8 @@ public final class Draft {
     for (SqlObject original : originals) {
       TableAttributes attributes = original.spec().attributes();
       if (attributes.hasDefinition()) {
+        // The numbers are odd, so that none is 0, which stands for no object. The shift keeps them
+        // odd.
         attributes =
             attributes.withDefinition(
                 basis.encode(
@@ -262,7 +264,8 @@ public final class Draft {
 
   /**
    * Adds a table's links to other tables, and the ids of the names in its texts if the cluster can
-   * store those.
+   * store those. If it can't, the definition also loses its severed parts: the foreign keys and
+   * policies that drops have removed, and that are kept for an undrop.
    */
   private TableSpec withReferences(TableSpec spec, boolean storesIds) {
     if (!spec.attributes().hasDefinition()) {
@@ -272,7 +275,8 @@ public final class Draft {
     Dependencies graph = schema().dependencies();
     Links links = graph.linksOf(object);
     if (!links.isInternal() && graph.queryOf(object).isPresent()) {
-      // A materialized view may still have rows of a source that it no longer reads.
+      // This is a materialized view. It may still have rows of a source that it no longer reads, so
+      // it keeps the links to former sources that still exist.
       Set<TableName> former =
           Sets.filter(
               spec.attributes().links().parents(), name -> schema().object(name).isPresent());

@@ -130,12 +130,18 @@ public final class Index implements Relation {
             .toList();
     this.inputs = table.positions(definition.columns());
     List<Integer> stored = table.codec().keyColumns();
+    // Besides the stored key itself, an index counts as that key if its columns are those of the
+    // stored key without the first one, the home. For example, UNIQUE (id) in a table that is
+    // stored by (home, id). Readers then find rows by the stored key, and the claims keep the
+    // values unique over all homes. An index with expressions, a predicate or a deferrable check
+    // keeps its own entries.
     this.isKey =
         definition.isKey()
             || (claims.isPresent()
                 && isPlain
                 && !isDeferrable()
                 && columns.equals(stored.subList(1, stored.size())));
+    // Only an index with INCLUDE stores exact values in its entries. Claims never do.
     this.covered =
         (shape.included().isEmpty() || space == Space.CLAIMS)
             ? List.of()
@@ -224,7 +230,11 @@ public final class Index implements Relation {
     return Objects.requireNonNull(formulas.get().get(text));
   }
 
-  /** The keys as {@code CREATE INDEX} spells them, without classes and orders. */
+  /**
+   * The keys as {@code CREATE INDEX} spells them, without classes and orders. A column or a
+   * function call stands bare, also with a {@code COLLATE}, whose text has enclosing parentheses
+   * unless it is pretty. Any other expression gets parentheses.
+   */
   public List<String> keyTexts(boolean isPretty) {
     List<String> texts = new ArrayList<>();
     for (int at : columns) {
@@ -263,6 +273,10 @@ public final class Index implements Relation {
     return isKey() || definition.storedShape().isPresent();
   }
 
+  /**
+   * Whether each row has an entry: the index has no predicate, and either it stores rows whose
+   * first key is null, or that column can't be null.
+   */
   public boolean hasAllRows() {
     return !isPartial() && (hasLeadingNulls() || table.columns().get(columns.get(0)).isNotNull());
   }
@@ -391,7 +405,12 @@ public final class Index implements Relation {
     return values;
   }
 
-  /** Whether {@link #coveredRow} has the values at these positions of a row. */
+  /**
+   * Whether {@link #coveredRow} has the values at these positions of a row. An entry has a value in
+   * one of these ways: it is among the {@code covered} columns; it is a key of the index that can
+   * be decoded exactly; it is the row's stored key, whose position follows the last column; or it
+   * is a column of that stored key.
+   */
   public boolean covers(Collection<Integer> positions) {
     return hasEntries()
         && !isInverted()
@@ -423,6 +442,10 @@ public final class Index implements Relation {
   /**
    * The number of leading columns whose values a lookup needs; with fewer it reads everything. It
    * is 0 if a range of the first column is cheap.
+   *
+   * <p>A hidden table needs the columns of its home rule. The stored key needs its partition key.
+   * With a locality, that key begins with the home, which is not among the index's columns, and so
+   * does not count.
    */
   public int prefixMin() {
     return isPerCopy()

@@ -91,6 +91,8 @@ public final class Table implements Relation {
     this.homes =
         border.narrow(object.spec(), definition.locality().map(Locality::homes).orElse(List.of()));
     this.codec = new RowCodec(object.spec(), definition.columns());
+    // The indexes as readers use them. False sorts first, so a primary key that is also the stored
+    // key is at the front.
     List<Index> read =
         parts(Part.Indexed.class).stream()
             .map(part -> Index.of(this, part, entries.apply(part.entries()), binder))
@@ -98,6 +100,8 @@ public final class Table implements Relation {
                 Comparator.comparing(
                     index -> !(index.isKey() && index.kind() == Index.Kind.PRIMARY)))
             .toList();
+    // An index that readers serve from the stored key has no entries to write, but can have claims.
+    // Writers then maintain the index of these claims instead.
     this.allIndexes =
         read.stream()
             .map(index -> index.claims().filter(any -> index.isKey()).orElse(index))
@@ -270,7 +274,10 @@ public final class Table implements Relation {
             each.mode().fires(/* isReplica= */ false) && each.shape().events().contains(event));
   }
 
-  /** Whether the stored table is this one, with the same columns, indexes and constraints. */
+  /**
+   * Whether the stored table is this one, with the same columns, indexes and constraints. Its
+   * definition may differ in comments and privileges, which {@code keepsWrites} ignores.
+   */
   public boolean hasDefinitionOf(TableSpec other) {
     return spec().id() == other.id()
         && spec().columns().equals(other.columns())
@@ -361,6 +368,10 @@ public final class Table implements Relation {
         .findFirst();
   }
 
+  /**
+   * The constraint with this name. Policies are no constraints, and neither are indexes and
+   * triggers that were not declared as constraints.
+   */
   public Optional<Part> constraint(String name) {
     return definition.parts().stream()
         .filter(part -> !(part instanceof Part.Policy))
@@ -471,7 +482,10 @@ public final class Table implements Relation {
         .findAny();
   }
 
-  /** The position of the key's first column, if its value alone decides a row's home. */
+  /**
+   * The position of the key's first column, if its value alone decides a row's home: the table's
+   * home rule reads that column, and no other.
+   */
   public OptionalInt homeColumn() {
     KeyColumn first = spec().key().get(0);
     return IntStream.range(0, columns().size())

@@ -138,7 +138,7 @@ class SessionContext implements Context {
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
     // Work without a session limits its own size, and has no end at which it could give memory
-    // back.
+    // back. So it gets a budget that needs no close: what the work keeps does not count.
     this.budget = pid == 0 ? engine.budget().newOfNode() : new Budget(engine.budget());
     this.locks = new SessionLocks(locks, settings::lockTimeout, budget, this::checkCancelled);
     this.workspace =
@@ -269,7 +269,10 @@ class SessionContext implements Context {
     functionLimit = limit;
   }
 
-  /** Runs the body of a function, and limits its time unless a session does. */
+  /**
+   * Runs the body of a function, and limits its time unless a session does. Only the outermost
+   * function starts a limit, which the functions that it calls share.
+   */
   void runFunction(Runnable body) {
     TimeLimit outer = functionDeadline;
     functionDeadline = (outer == null && runner.isEmpty()) ? functionLimit.get() : outer;
@@ -380,7 +383,10 @@ class SessionContext implements Context {
     interruption.updateAndGet(earlier -> isFinal(earlier) ? earlier : reason);
   }
 
-  /** A cancel that arrives between requests has no effect. */
+  /**
+   * Forgets a cancel, so that one which arrives between requests has no effect. A termination
+   * stays.
+   */
   void forgetCancel() {
     if (interruption.get() != null) {
       interruption.updateAndGet(reason -> isFinal(reason) ? reason : null);
@@ -540,6 +546,10 @@ class SessionContext implements Context {
     send(warning, /* isWarning= */ true);
   }
 
+  /**
+   * Passes a notice on, unless {@code client_min_messages} hides it. The level "error" hides all,
+   * and "warning" hides those that are no warnings.
+   */
   private void send(SqlException notice, boolean isWarning) {
     String level = settings.get("client_min_messages");
     if (!level.equals("error") && (isWarning || !level.equals("warning"))) {
@@ -587,6 +597,7 @@ class SessionContext implements Context {
     boolean isStored =
         !workspace.hasAllRows(table.spec())
             && workspace.definitions().stored(table.spec()).name().equals(table.spec().name());
+    // A sample can tell about any row, so a user who may see only some rows gets none.
     return (isStored && authority.current().seesAllRows(table))
         ? engine.samples().of(table, store)
         : Optional.empty();

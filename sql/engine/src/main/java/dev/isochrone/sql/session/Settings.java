@@ -264,6 +264,12 @@ final class Settings {
     return all;
   }
 
+  /**
+   * Runs {@code SET}, or with {@code isLocal} {@code SET LOCAL}. It reserves memory for a value
+   * that grows, which can fail. The modes are exempt, because {@code COMMIT AND CHAIN} sets them
+   * after its commit, when it must not fail any more. A frozen setting accepts only the value that
+   * it has.
+   */
   void set(String name, String text, boolean isLocal) {
     String key = key(name);
     String value = check(key, text);
@@ -275,6 +281,7 @@ final class Settings {
     if (key.equals(Database.SURVIVE)) {
       throw LoginSettings.onlyOfDatabases();
     } else if (key.equals("datestyle")) {
+      // A new value can name only a part of the date style, and keeps the rest of the present one.
       value = styles().withDateStyle(text).dateStyle();
     }
     // A transaction may become read-only even after its modes are frozen.
@@ -300,6 +307,9 @@ final class Settings {
     assign(key, value, isLocal);
   }
 
+  /**
+   * Changes the value in force. The value outlasts the transaction unless it is local or a mode.
+   */
   private void assign(String key, String value, boolean isLocal) {
     boolean lasts = !isLocal && !Setting.MODES.contains(key);
     restore(
@@ -359,8 +369,9 @@ final class Settings {
 
   /**
    * Prepares the settings of a forwarded statement: keeps it in this region, and caps its statement
-   * and lock timeouts. Only the parsed values change, so {@code current_setting} still shows the
-   * session's values.
+   * and lock timeouts, where zero stands for no timeout. Only the parsed values change, so {@code
+   * current_setting} still shows the session's values. A later change of any setting parses all
+   * values anew, and so drops these limits.
    */
   void confine(Duration runMax, Duration lockWaitMax) {
     now =
@@ -380,6 +391,7 @@ final class Settings {
                 styles()));
   }
 
+  /** Makes a snapshot the present one. Not only rollbacks use this, but all changes of values. */
   void restore(Snapshot snapshot) {
     if (!snapshot.equals(now)) {
       hasChanged = true;

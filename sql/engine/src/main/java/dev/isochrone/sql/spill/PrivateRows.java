@@ -177,6 +177,10 @@ public final class PrivateRows {
   /**
    * Orders the last write of each key by slot, without a copy. Empty if the rows have many
    * partition keys; an index has only a few.
+   *
+   * <p>The keys with one partition key are adjacent, and form a group. The method finds the groups
+   * by jumping from the first key of each to the end of that group, and then scans them in the
+   * order of their slots.
    */
   public Optional<Iterable<EncodedWrite>> groupBySlot(int partitionKeyColumns) {
     List<Bytes> groups = new ArrayList<>();
@@ -261,6 +265,12 @@ public final class PrivateRows {
     }
   }
 
+  /**
+   * The newest cell of a key that is visible at the mark and not undone, or null. It searches the
+   * memtable and then the runs from the newest on, so the first cell that it finds is the right
+   * one. {@code start} sorts after the key's cells that are newer than the mark, and before its
+   * other cells.
+   */
   private @Nullable Cell findCell(Key key, long mark) {
     Cell start = Cell.at(KeyTuple.encode(key), mark);
     if (start.key().compareTo(highestKey) > 0) {
@@ -284,6 +294,10 @@ public final class PrivateRows {
     return null;
   }
 
+  /**
+   * The first cell of {@code start}'s key, from {@code start} on, that is not undone; or null. The
+   * search also stops at the first cell of another key, which the final filter drops.
+   */
   private @Nullable Cell findIn(SortedRun run, Cell start) {
     return Iterators.tryFind(
             run.from(start, ASCENDING), cell -> !cell.key().equals(start.key()) || !isUndone(cell))
@@ -319,6 +333,10 @@ public final class PrivateRows {
   /**
    * Moves the memtable to a file. If its keys follow those of the newest run, it extends that run.
    * So rows that are written in ascending order form one run, and need no merge.
+   *
+   * <p>A flush merges as late as memory allows. The ratio that it uses is the number of blocks that
+   * fit into {@code PASS_BYTES_MAX}, which is about the number of runs of one size that may pile
+   * up.
    */
   void flush() {
     List<Cell> cells = memtable.ascending();
@@ -402,8 +420,9 @@ public final class PrivateRows {
 
   /**
    * Iterates over the newest visible cell of each key in a range, merging the memtable with the
-   * runs. {@code low} and {@code high} bound the keys that remain, so the scan can find its place
-   * again after a flush or merge.
+   * runs. Cells of the runs are called <b>filed</b> here. {@code low} and {@code high} bound the
+   * keys that remain, so the scan can find its place again after a flush or merge, or after the
+   * garbage collector has dropped {@code keptFiled}.
    */
   private final class Scan extends AbstractIterator<Cell> {
     private final ScanDirection direction;
@@ -449,6 +468,7 @@ public final class PrivateRows {
       return endOfData();
     }
 
+    /** The one of the two next cells that comes first in the scan's direction; null at the end. */
     private @Nullable Cell head() {
       if (nextFiled == null || nextInMemory == null) {
         return nextFiled == null ? nextInMemory : nextFiled;
@@ -460,7 +480,9 @@ public final class PrivateRows {
 
     /**
      * Moves past all cells of the next key. Returns the newest one that is visible at the mark and
-     * not undone, or null.
+     * not undone, or null. A descending scan meets a key's cells from the oldest to the newest, so
+     * the loop compares them instead of taking the first: within a key, {@code isBefore} means
+     * newer.
      */
     private @Nullable Cell pass(Bytes key, Iterator<Cell> filed) {
       if (direction == ASCENDING) {

@@ -149,6 +149,13 @@ public final class Verification {
 
   /**
    * Compares a scan of the rows with one of each index, and looks only at the groups that differ.
+   *
+   * <p>Each group of keys has a sum. The first pass adds the hash of each entry that a row should
+   * have, and the scan of the index subtracts the hash of each stored entry. An index whose sums
+   * are all zero is done. For the others, an entry is <b>suspect</b> if its group's sum is not
+   * zero. A second pass over the rows then looks up their suspect entries, to find the missing
+   * ones. A second scan of the index looks up the rows of its suspect entries, to find the surplus
+   * ones.
    */
   private void checkIndexes() {
     Map<Index, EntrySums> sums = new LinkedHashMap<>();
@@ -163,7 +170,8 @@ public final class Verification {
     sums.forEach((index, own) -> scan(index.entries().spec()).forEachRemaining(own::subtract));
     sums.values().removeIf(EntrySums::isBalanced);
     if (!sums.isEmpty()) {
-      // The second pass over the rows reports these findings again.
+      // The second pass over the rows reports the incomplete rows again, which would count them
+      // twice.
       findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE); // It recurs.
       forEachBatch(rows ->
           sums.forEach(
@@ -185,8 +193,10 @@ public final class Verification {
   }
 
   /**
-   * Looks up entries that the index should have. An entry that differs is reported as missing, or
-   * as a duplicate if it rightly names another row.
+   * Looks up entries that the index should have. An entry that is absent or differs is reported as
+   * missing, with one exception. If the stored entry under its key names another row, and that row
+   * exists and really has this entry, then two rows have the same unique value. That is reported as
+   * a duplicate. A repair can find further duplicates among the missing entries.
    */
   private void compareEntries(Index index, List<Row> wanted) {
     TableSpec spec = index.entries().spec();
@@ -238,7 +248,10 @@ public final class Verification {
     }
   }
 
-  /** The entries whose rows are absent, or have other values. */
+  /**
+   * The entries whose rows are absent, or have other values. An entry is not listed if its row
+   * lacks a chunk, because the row's values are then unknown.
+   */
   private List<Row> withoutRows(Index index, List<Row> entries) {
     List<Key> keys = entries.stream().map(EntryCodec::rowOf).toList();
     List<Optional<Document>> rows = transaction.table(table.spec()).get(keys, Guard.NONE);
@@ -253,8 +266,9 @@ public final class Verification {
   }
 
   /**
-   * Reports the rows of a global table whose replicas differ between its homes. The scan meets a
-   * row once in each home, so it counts only at the first home that has it.
+   * Reports the rows of a global table whose replicas differ between its homes, or are absent in
+   * some. The scan meets a row once in each home that has it. So that the row counts only once, it
+   * is reported only for the key whose home is the first one that has the row.
    */
   private void compareReplicas(List<Key> keys) {
     var byRow =

@@ -99,6 +99,11 @@ public final class Incremental {
         library, context, List.of(), binding -> new Incremental(context, withClock, binding, view));
   }
 
+  /**
+   * Takes the query apart. From the top, it must be a projection, optionally a grouping with a
+   * filter for {@code HAVING} above it, an optional filter for {@code WHERE}, and the scan of one
+   * table.
+   */
   private Incremental(Context context, Context withClock, Binding binding, Materialization view) {
     Project root = (Project) Queries.nodes(binding, view.query());
     Node top = belowFilter(root.input());
@@ -121,7 +126,9 @@ public final class Incremental {
       throw refusal("a partitioned table");
     }
     this.scan = source;
-    // Without grouping, the share's key is the source row's key, the last output of the scan.
+    // With grouping, the shares are the first phase of the aggregation, which gives each group's
+    // keys and the states of its aggregates. Without grouping, the share's key is the source row's
+    // key, the last output of the scan.
     this.shares =
         grouping
             .<Node>map(Aggregate::firstPhase)
@@ -264,7 +271,11 @@ public final class Incremental {
     return hasGroupKeys() && Long.valueOf(0).equals(Iterables.getLast(states));
   }
 
-  /** The row of a group with this sum of shares; empty if {@code HAVING} leaves it out. */
+  /**
+   * The row of a group with this sum of shares; empty if {@code HAVING} leaves it out. It runs the
+   * query with its aggregation replaced by the last phase, which turns the states into values, such
+   * as a sum and a count into an average.
+   */
   Optional<@Nullable Object[]> rowOf(Share sum) {
     if (grouping.isEmpty()) {
       return Optional.of(sum.values().toArray());

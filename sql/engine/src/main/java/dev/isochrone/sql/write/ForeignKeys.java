@@ -120,8 +120,9 @@ final class ForeignKeys {
 
   /**
    * Whether a foreign key is switched off for a write, as by {@code session_replication_role}. A
-   * key that gives its children their homes never is: readers would not find an orphan whose parent
-   * returns in another home.
+   * key that gives its children their homes is never switched off. Otherwise a child could lose its
+   * parent, and that parent could later be inserted again in another home. Readers look for
+   * children only in their parent's home, and would not find this one.
    */
   private boolean isIgnored(Table written, Reference reference) {
     return writer.triggers().ignores(written, reference) && !reference.givesHome();
@@ -158,7 +159,19 @@ final class ForeignKeys {
     }
   }
 
-  /** Collects the written rows whose parents must be checked. */
+  /**
+   * Collects the written rows whose parents must be checked. The first case that fits a row counts:
+   * <ul>
+   * <li>It is new, has another reference, or has changed its home although this key decides that
+   * home. Its parent is checked.
+   * <li>It has changed only its home. It needs no check, but with {@code hidesNewKeys} it locks its
+   * parent again.
+   * <li>It has another primary key. It is checked if an earlier check may still wait under its old
+   * key, or with {@code hidesNewKeys}.
+   * <li>It has another primary key, and this is a home key that is not validated yet. It locks its
+   * parent and follows it, because a running validation would look for it under its old key.
+   * </ul>
+   */
   private void addChildren(Reference reference, List<RowEdit> changes) {
     PendingChecks.Check check = PendingChecks.Check.ofChildren(reference);
     List<@Nullable Object[]> children =
@@ -182,8 +195,9 @@ final class ForeignKeys {
     List<@Nullable Object[]> rekeyed = new ArrayList<>();
     for (RowEdit change : changes) {
       @Nullable Object[] child = change.after();
-      // No check is needed for a deleted child, for one whose reference becomes null, or for one
-      // that is known to be in its parent's home.
+      // No check is needed for a deleted child, or for one whose reference becomes null. A home key
+      // also needs none if `moves` is taking the child to its parent, or if the parent was already
+      // found when the child's home was chosen.
       if (child == null
           || clears(change, check.columns())
           || (isHomeKey && (moves.isMoving() || writer.homes().hasParent(reference, child)))) {
@@ -277,6 +291,10 @@ final class ForeignKeys {
     return count > TransactionLimits.ROWS_MAX;
   }
 
+  /**
+   * Throws if a child has no parent, or has nulls in only some columns of a {@code MATCH FULL} key.
+   * A child that has changed since it was collected does not count.
+   */
   void checkParents(Reference reference, List<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
     if (findUnchanged(reference, children.stream().filter(references::hasMixedNulls).toList())
@@ -290,7 +308,14 @@ final class ForeignKeys {
     }
   }
 
-  /** Locks the keys of the children's parents, and returns the children that have no parent. */
+  /**
+   * Locks the keys of the children's parents, and returns the children that have no parent. A read
+   * with {@code Guard.PRESENCE} takes these locks.
+   *
+   * <p>A run of postponed checks remembers the parents that it has found. It may also read all
+   * parents in one scan, but only if their table is closed to other writers, because a scan locks
+   * no rows.
+   */
   private List<@Nullable Object[]> lockParents(
       Reference reference, List<@Nullable Object[]> children) {
     if (children.isEmpty()) {
@@ -325,6 +350,8 @@ final class ForeignKeys {
   private Optional<@Nullable Object[]> findUnchanged(
       Reference reference, List<@Nullable Object[]> children) {
     Table table = reference.child();
+    // This transaction can have moved a child only to one of these homes, so a child that is absent
+    // under its old key is looked for there.
     List<String> movedTo =
         table.isByRow()
             ? table.homes().stream().filter(context.workspace().strays().homes()::contains).toList()
@@ -346,7 +373,11 @@ final class ForeignKeys {
 
   /**
    * Runs the {@code ON DELETE} or {@code ON UPDATE} action for removed parents. Only the check of
-   * {@code NO ACTION} can be deferred.
+   * {@code NO ACTION} can be deferred. Unlike {@code RESTRICT}, it also allows the children if
+   * another row has taken their parent's values.
+   *
+   * <p>If the children are very many, {@code closeIfLarge} first lifts the transaction's limits for
+   * their table. Its last argument is the number of writes for each key of a child.
    */
   private void act(Removal removal, EditSpool changes) {
     Reference reference = removal.reference();
@@ -441,6 +472,8 @@ final class ForeignKeys {
             removal,
             batch,
             (child, cause) -> {
+              // One batch of parents finds each child once. Several batches can find the same
+              // child, which must still change only once.
               if (changes.isOneBatch() || seen.add(RowCodec.keyOf(child))) {
                 sink.accept(new RowEdit(child, deletes ? null : follow(removal, child, cause)));
               }
@@ -494,7 +527,9 @@ final class ForeignKeys {
   }
 
   /**
-   * Waits for a transaction that is removing a child, and returns the child as it is afterwards.
+   * Waits for a transaction that is removing a child, and returns the child as it is afterwards. So
+   * a child that is about to go does not make the parent's removal fail. If the store can't lock in
+   * the mode {@code NONE}, which only waits, the child counts as it was found.
    */
   private Optional<@Nullable Object[]> awaitRemoval(RowLocker locker, @Nullable Object[] child) {
     if (!context.transaction().table(locker.table().spec()).canUnlock()) {

@@ -136,6 +136,8 @@ public final class ConflictView {
       RecordPage page = readPage(records(from.partition()), table, from.after(), max);
       List<Conflict> conflicts = new ArrayList<>(page.records().size());
       for (ConflictRecord record : page.records()) {
+        // After a relocation, this region's stores keep rows of other residency domains for some
+        // time. Their records are left out, so a page can be empty although more follow.
         if (!RowRouter.isOfOtherDomain(
             gateway.directory(), spec, record.key(), gateway.localRegion())) {
           conflicts.add(toConflict(record));

@@ -103,7 +103,9 @@ final class DiskKeys {
 
   /**
    * Decrypts the sample, and learns from it whether the disk may have plain row keys. Fails unless
-   * these are the keys with which the disk was encrypted.
+   * these are the keys with which the disk was encrypted: the sample names the number of its key,
+   * which must be among them and must decrypt it. The oldest key that the disk needs must be among
+   * them too.
    */
   synchronized void check(Map<Integer, DataKey> keys) throws IOException {
     if (sample.isEmpty()) {
@@ -173,7 +175,12 @@ final class DiskKeys {
     }
   }
 
-  /** Notes that the disk has nothing older than this key, and whether it has plain row keys. */
+  /**
+   * Notes that the disk has nothing older than this key, and whether it has plain row keys. Unlike
+   * {@code noteAlso}, this can raise {@code oldest}, and so let older keys be retired. Without a
+   * primary key there is no sample to write, so only the fields change, and {@code onPrimary}
+   * writes the file later.
+   */
   synchronized void note(int key, boolean plainRowKeys) throws IOException {
     if (primary.isPresent()) {
       Bytes known =

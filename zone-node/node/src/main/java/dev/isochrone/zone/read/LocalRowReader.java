@@ -64,7 +64,8 @@ public record LocalRowReader(RowSealer sealer) {
 
   /**
    * Reads the row as the replica has applied it; refused with {@code CORRUPT} if it can't be
-   * decoded, or if the table was dropped.
+   * decoded. It is also refused if the table was dropped, or if the replica does not own the row's
+   * slot or is still copying it.
    */
   Outcome<RowContent> read(LocatedRow row, PartitionReplica replica) {
     return read(row, replica, Optional.empty());
@@ -108,14 +109,20 @@ public record LocalRowReader(RowSealer sealer) {
   Outcome<RowContent> readAtHome(
       LocatedRow row, PartitionReplica leader, Optional<ReadTime> hiddenAfter) {
     Outcome<RowContent> read = read(row, leader, hiddenAfter);
+    // If the replica's history begins after the patch did, it can't hide the patch. Name that cause
+    // in place of the history's own refusal.
     if (hiddenAfter.isPresent() && read instanceof Outcome.Refused<RowContent> refused) {
       return Outcome.refused(
           Moments.checkPatchHidden(row.table(), leader).orElse(refused.refusal()));
     }
-    // If the log has frozen a newer home version since the caller's check, a staged commit may have
-    // begun to write a patch that this read would not hide.
+    // The caller has located the row, and chosen `hiddenAfter`, by a directory with the home
+    // version `row.homeVersion()`. If the log has frozen a newer home version since the caller's
+    // check, a staged commit may have begun to write a patch that this directory does not show.
+    // This read would not hide that patch.
     boolean isOvertaken =
         row.isHomed() && leader.metadata().parts().freeze().homeVersion() > row.homeVersion();
+    // A version with a higher epoch than the home that this node knows was written by a later home.
+    // So this region is no longer the row's home.
     boolean hasMoved =
         read instanceof Outcome.Done<RowContent> done
             && done.value()

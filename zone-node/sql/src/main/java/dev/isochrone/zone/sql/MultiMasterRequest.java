@@ -70,9 +70,13 @@ record MultiMasterRequest(
       Refusal refusal = refused.refusal();
 
       if (isMerge && refusal.code() == RefusalCode.CONDITION_FAILED) {
+        // A merge request is a put on the condition that the row is unchanged, or a patch on the
+        // condition that it exists. Another writer has come between, so the caller reads again.
         throw SqlErrors.of(refusal); // DefinedTables begins again.
       } else if (refusal.code() == RefusalCode.SEQUENCE_REUSED) {
-        // A repetition can differ from its first attempt in defaults and fallbacks.
+        // The session's sequence was used for other content. But the client may just have repeated
+        // its request: this class computes defaults and fallbacks anew, so the two attempts can
+        // differ. The first attempt may have taken effect.
         throw Refusal.of(
                 RefusalCode.OUTCOME_UNKNOWN,
                 "an earlier attempt has used this sequence; read the row")
@@ -108,12 +112,15 @@ record MultiMasterRequest(
     if (named.isEmpty()) {
       return row;
     } else if (row.patch().isPresent() || (isMerge && table.placement().isMerging())) {
+      // A write on the condition that the row is absent creates it, and so repeats no stored field.
       Optional<ReadAnswer> found =
           Optional.of(read(key))
               .filter(it -> it.isFound() && row.condition() != Condition.Absent.ABSENT);
       Document present = found.map(this::shown).orElse(Document.EMPTY);
       Patch patch = toPatch(key, present, named.get(), row.patch().orElse(Patch.EMPTY));
-      // The fallbacks must not bring back a row that is deleted or erased meanwhile.
+      // The fallbacks must not bring back a row that is deleted or erased meanwhile. So a patch
+      // that repeats fields of a found row requires that the row still exists, unless the caller
+      // has a condition of its own.
       Condition condition =
           (found.isPresent() && row.condition() == Condition.None.NONE)
               ? Condition.Present.PRESENT
@@ -161,7 +168,8 @@ record MultiMasterRequest(
                           each.getKey() + ": not a counter, set, max or min; set it instead")
                       .asException());
       Value values = new Value.Listing(Patch.each(each.getValue()));
-      // The members of a set must fit the column's type.
+      // The members of a set must fit the column's type. So they pass through `complete` as if they
+      // were the column's value, which checks and converts them.
       added.put(
           field,
           table.mergeTypeOf(field).equals(Optional.of(MergeType.SET))

@@ -117,6 +117,12 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     return ifPossible(keys, Optional.empty(), placed -> read(placed, guard));
   }
 
+  /**
+   * Without an order, it uses {@code scanMany} for several ranges, and for a single range if the
+   * caller will take all rows and a fragment can read them. With an order, the leaders return the
+   * rows sorted. If the format level does not allow that yet, this node reads all rows and sorts
+   * them.
+   */
   @Override
   public Iterator<Row> scan(RowScan scan, Guard guard) {
     List<ScanRange> ranges = scan.ranges();
@@ -145,7 +151,10 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     } else if (canScanAtOnce(guard)) {
       return scanAtOnce(ranges, guard);
     }
-    // Fragments see no writes of the transaction. An ordered scan does, and also takes many ranges.
+    // Fragments see no writes of the transaction. An ordered scan does, and also takes many ranges
+    // in one request. It is used here only for that, and not for its order. It needs a
+    // transactional table and a format level with ordered reads, and counts as cheap only if each
+    // range lies within one partition key.
     boolean isOrderCheap =
         table.attributes().isTransactional()
             && FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())
@@ -159,8 +168,11 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
   }
 
   /**
-   * Whether a fragment can do the scan. The guard must allow it, and the partitions must have the
-   * rows as the transaction sees them.
+   * Whether a fragment can do the scan. The partitions must have the rows as the transaction sees
+   * them ({@code canCompute}), which is not so once it has written the table. And the guard must
+   * need no more than a read of the right snapshot: {@code NONE}, {@code CLOSED} for a table that
+   * the transaction has closed to other writers, or {@code CHILDREN} for the search for rows that
+   * refer to removed rows. The other guards lock the rows, or make the commit check them.
    */
   private boolean canScanAtOnce(Guard guard) {
     return (guard == Guard.NONE || guard == Guard.CLOSED || guard == Guard.CHILDREN)
@@ -186,8 +198,10 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
         Iterators.transform(
             Outputs.read(compute(all, guard), 2),
             row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
-    // For a range that spans partition keys, the fragment only selects regions. An heir also has
-    // the rows of other regions, so the rows are filtered here.
+    // The fragment applies a range exactly only if it lies within one partition key. Any other
+    // range only selects the regions that run the fragment, and these return all their rows. An
+    // heir, for example, also has the rows that it has inherited from other regions. So the rows
+    // are filtered here, unless the whole table is wanted.
     return ranges.contains(ScanRange.ALL) || ranges.stream().allMatch(this::isInPartitionKey)
         ? rows
         : Iterators.filter(rows, row -> ranges.stream().anyMatch(each -> each.contains(row.key())));
@@ -257,6 +271,8 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
   }
 
   List<Transaction.Row> lockAndRead(List<PlacedKey> keys, RowLockMode mode) {
+    // The view itself is not needed. Asking for it makes the commit depend on the table's
+    // definition.
     var _ = owner.statement().view(table, Guard.LOCK);
     return owner.begun().locks().lockParts(keys, mode, LockWait.WAIT).stream()
         .flatMap(part -> part.rows().stream())

@@ -172,6 +172,8 @@ final class PlainRows {
   /** Reads one row of a table with homes at its leader. */
   Optional<Document> getStrongly(TableSpec table, PlacedKey key, ReadLevel level) {
     long start = waiter.ticker().nanos();
+    // If the directory has not changed since the key was placed, the read can use that place.
+    // Otherwise the gateway must place the key again.
     ReadAnswer answer =
         repeat(
             table,
@@ -217,6 +219,10 @@ final class PlainRows {
     return rows;
   }
 
+  /**
+   * Reads rows at a level, or at the table's default. If the level needs a moment and the
+   * transaction has none yet, an extra snapshot read of the first key finds the copy's safe time.
+   */
   List<ReadAnswer> read(TableSpec table, List<Key> keys, Optional<ReadLevel> wanted) {
     Optional<ReadLevel> level =
         wanted.map(asked ->
@@ -320,6 +326,7 @@ final class PlainRows {
   Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, RowScan.Order order, Optional<ReadLevel> wanted) {
     int rowsExpected = Math.min(order.rowsExpected(), PagedRows.FIRST_PAGE_ROWS);
+    // Each range has its own scan, and their first pages share the expected rows.
     return Iterators.mergeSorted(
         Lists.transform(
             ranges,
@@ -343,9 +350,12 @@ final class PlainRows {
   }
 
   /**
-   * Chooses the level of a scan, and returns the source of its pages. If the default level is
-   * eventual and the connection has written, the scan reads at the level {@code SESSION}, which
-   * includes these writes.
+   * Chooses the level of a scan, and returns the source of its pages.
+   *
+   * <p>The default is the table's level for reads. But if that level needs a single leader, a range
+   * of several partition keys is read eventually instead. Multi-master tables that SQL defines are
+   * exempt, and keep their level for any range. If the default level is eventual and the connection
+   * has written, the scan reads at the level {@code SESSION}, which includes these writes.
    *
    * @param complete adds a filter or an order to each request
    */
@@ -456,11 +466,17 @@ final class PlainRows {
   }
 
   /**
-   * The level for a read, so that all reads of the transaction show one moment. The first read of a
-   * snapshot or with bounded staleness chooses the moment: the copy's safe time, or the present if
-   * that is too stale. Eventual reads take a moment only if {@link LocalCopies} has chosen one, so
-   * that rows and their index entries agree. A table that has no past on which all regions agree
-   * keeps its level of bounded staleness.
+   * The level for a read, so that all reads of the transaction show one moment.
+   * <ul>
+   * <li>A snapshot read, or a read with bounded staleness, becomes a read as of that moment. The
+   * first one chooses the moment: the copy's safe time, or the present if that is staler than the
+   * level allows.
+   * <li>A read with bounded staleness keeps its level if {@code Moments.check} refuses the table,
+   * because the table has no past on which all regions agree.
+   * <li>An eventual read takes a moment only if {@link LocalCopies} has chosen one, so that rows
+   * and their index entries agree.
+   * <li>Any other level stays as it is.
+   * </ul>
    *
    * @param snapshot finds the copy's safe time
    */

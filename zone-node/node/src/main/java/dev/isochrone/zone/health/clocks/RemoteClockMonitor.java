@@ -165,10 +165,14 @@ public final class RemoteClockMonitor {
 
   /**
    * Compares this node's wall clock with the other clocks, by the samples since the wall clock was
-   * last set. The result corrects the {@link SteadyClock}.
+   * last set. The result corrects the {@link SteadyClock}. Its components are, in this order: the
+   * offset on which a majority agrees; whether this clock is confirmed; whether any other clock was
+   * read; and whether this node is alone in its region. The clock is confirmed if there is no node
+   * to measure, or if it agrees with at least one other clock and with at least half of those that
+   * were read.
    *
    * <p>Unlike the offset in {@link #measurements}, which is for operators, the majority here is of
-   * all measured nodes plus this one. So with only two nodes there is none, because neither can
+   * all nodes with samples plus this one. So with only two nodes there is none, because neither can
    * tell whose clock is wrong.
    */
   synchronized ClockComparison compare(ClockSample.LocalTime now) {
@@ -187,8 +191,9 @@ public final class RemoteClockMonitor {
   }
 
   /**
-   * The median offset, if the offsets close to it are a majority. The total includes this node,
-   * hence the {@code + 1}.
+   * The median offset, if the offsets close to it are a majority. An offset is close if it differs
+   * from the median by at most {@code offsetMax} plus the errors of both. The total includes this
+   * node, hence the {@code + 1}.
    */
   private Optional<Measured.Offset> majority(List<Measured.Offset> ascending) {
     if (ascending.isEmpty()) {
@@ -210,6 +215,12 @@ public final class RemoteClockMonitor {
     return offset.ahead().abs().minus(offset.error()).compareTo(offsetMax) > 0;
   }
 
+  /**
+   * Judges by the last round whether this node's clock is wrong: more than half of the measured
+   * nodes are beyond the limit, and all on the same side. A sample says how far the other clock is
+   * ahead, so its negation says how far this clock is ahead. {@code localOffsetSinceNanos} stays at
+   * the round in which the offset first appeared.
+   */
   @GuardedBy("this") private void updateLocalOffset(long nowNanos) {
     List<Duration> largeOffsets = new ArrayList<>();
     for (Target target : targets) {

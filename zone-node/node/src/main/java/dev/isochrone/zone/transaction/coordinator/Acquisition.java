@@ -85,7 +85,9 @@ final class Acquisition {
 
   /**
    * Locks all rows. After a refusal, it forgets the grants of this request, and tells the leaders
-   * to go back to the modes that the transaction held before ({@code weaken}).
+   * to go back to the modes that the transaction held before ({@code weaken}). It does so for all
+   * keys of the request, also for those whose grant it has not seen. If the deadline is near, it
+   * returns the refusal at once, and the locks stay.
    */
   Step<List<Reply.Locked>> run() {
     int mark = locks.mark();
@@ -112,6 +114,11 @@ final class Acquisition {
     isCancelled = true;
   }
 
+  /**
+   * Asks for the next batch, and goes on until all batches are locked. It repeats a call that had
+   * no effect and may succeed when it is routed again, with two exceptions: only a node in the
+   * rows' residency domain can serve the caller, or the request was cancelled.
+   */
   private Step<List<Reply.Locked>> next(Duration patience) {
     TimeLimit deadline = request.deadline().get();
     return statements
@@ -158,6 +165,11 @@ final class Acquisition {
     return request.deadline().get().remainingNanos() < TIME_LEFT_MIN.toNanos();
   }
 
+  /**
+   * How long the leader may wait in one call: the patience, shortened to what is left of the
+   * request's timeout. Zero has a meaning of its own: the leader then skips the locked rows, and
+   * lists them in its reply. So a request that may wait gets at least {@code PATIENCE_MIN}.
+   */
   private Duration limit(Duration patience) {
     if (request.onLocked().neverWaits()) {
       return Duration.ZERO;
@@ -169,6 +181,8 @@ final class Acquisition {
 
   private Step<List<Reply.Locked>> onLocked(Reply.Locked reply) {
     Origin region = batches.get(replies.size()).partition().origin();
+    // A lock also reads the rows. The commit must know in which region it has read versions, and
+    // how new they are, so that no failover keeps its writes and reverts what it has read.
     statements.reads().sources().add(region, reply.rows().since());
     replies.add(reply);
     waits.end();
@@ -188,9 +202,10 @@ final class Acquisition {
   }
 
   /**
-   * Gives back the batch's locks if a holder is a large transaction with stored locks. Such a
-   * transaction frees a row in the leader's memory once it has stored its lock. The leader then
-   * grants that row to this request, which must not keep it while the stored lock holds.
+   * Gives back the batch's locks if a holder is a large transaction with stored locks in one of the
+   * batch's tables. Such a transaction frees a row in the leader's memory once it has stored its
+   * lock. The leader then grants the lock in memory to this request, although the row is still
+   * locked by the stored lock. This request must not keep that grant while it waits.
    */
   private Step<Step.Ok> leaveStored(List<TransactionId> holders) {
     List<StoredKey> asked = batches.get(replies.size()).keys();

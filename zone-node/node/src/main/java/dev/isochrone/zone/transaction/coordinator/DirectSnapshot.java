@@ -155,6 +155,8 @@ public final class DirectSnapshot {
         return Optional.empty();
       }
       var whole = new Call.Range(location.keys(), routes.homes());
+      // PARTITION tells the replica that `at` is known to cover this partition's acknowledged
+      // writes.
       var scan =
           new Call.Scan(
               whole,
@@ -203,10 +205,18 @@ public final class DirectSnapshot {
   }
 
   /**
-   * Whether the shortcut may read this row as of {@link #at}. The row must be at home in this
-   * region, in a transactional table without an open load or staged commit, and the time must cover
-   * the acknowledged writes of its partition and the table's last load. As long as the snapshot has
-   * no time, this method asks the row's leader for one.
+   * Whether the shortcut may read this row as of {@link #at}. As long as the snapshot has no time,
+   * this method asks the row's leader for one. All of this must hold:
+   * <ul>
+   * <li>The shortcut has not ended: there is no view yet, and the kept reads are within their
+   * limit.
+   * <li>The row is at home in this region, in a transactional table without an open load or staged
+   * commit.
+   * <li>The time covers the acknowledged writes of the row's partition. The leader's answer lists
+   * the partitions for which that is so. These can be several, because partitions can share a Raft
+   * log.
+   * <li>The time is not before the table's last load, so it shows the loaded rows.
+   * </ul>
    */
   private boolean hasTime(LocatedRow row) {
     TableSpec table = row.table();
@@ -225,6 +235,11 @@ public final class DirectSnapshot {
         && !table.load().loadedAt().isAfter(at);
   }
 
+  /**
+   * Asks the leader for a time that covers its acknowledged writes. {@code NOTHING} says that no
+   * such time is known yet, so the leader must first confirm that it leads; with {@code
+   * NOTHING_LEASED} its lease suffices. After a refusal, {@code ofLeader} stays null.
+   */
   private void askLeader(int partition) {
     Call.Moment.Covers covers =
         trustsLeases ? Call.Moment.Covers.NOTHING_LEASED : Call.Moment.Covers.NOTHING;
@@ -242,6 +257,7 @@ public final class DirectSnapshot {
   private void note(LocatedRow row, Reply.Rows read, int keys, Consumer<Reads> tell) {
     history.add(tell);
     since = since.max(read.since()).max(row.table().load().loadedAt());
+    // Keeps the node's latest seen time, and its clock, at or above the versions that were read.
     node.onSeen(since);
     bytes += (long) keys * Reads.ROW_BYTES;
     for (KeyedRow each : read.rows()) {

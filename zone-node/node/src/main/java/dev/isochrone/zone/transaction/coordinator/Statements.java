@@ -125,6 +125,8 @@ record Statements(
       throw Refusal.of(RefusalCode.NOT_SUPPORTED, "transactions can't use " + name + why)
           .asException();
     }
+    // With residency by home, the allowed regions depend on each row's home, so `place` and the
+    // scans check them later.
     if (!table.placement().isResidentByHome()) { // Otherwise only a key says where to go.
       requireResident(table, directory.servingRegion(table, gateway.localRegion()));
     }
@@ -183,7 +185,9 @@ record Statements(
   /**
    * Finds the table of a scan by gRPC. With residency by home, each row stays in the domain of its
    * home, and a transaction sees only one domain. So this refuses a range that may span several
-   * domains, because the caller would mistake the rows of one domain for all rows.
+   * domains, because the caller would mistake the rows of one domain for all rows. That is a range
+   * without a prefix, or one that covers several partition keys whose homes are in different
+   * domains.
    */
   TableSpec scannedWhole(TableName name, ScanRange range) throws RefusedException {
     TableSpec table = table(name);
@@ -283,8 +287,9 @@ record Statements(
     if (cursor.range().keys().isEmpty()) {
       return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }
-    // Bounds that span slots filter the rows only here, not at the partition, so a small page would
-    // take many calls.
+    // A partition stores its rows by slot. So the bounds of a range that spans partition keys can't
+    // narrow its read, and `page` applies them afterwards. A small page might then have no matching
+    // row, and the scan would take many calls.
     boolean isFiltered = cursor.location().partitionKey().isEmpty() && !range.equals(ScanRange.ALL);
     int readMax = isFiltered ? ROWS_PER_STATEMENT_MAX : rowsMax;
     // The survey asks the scan's partitions for a time that covers their acknowledged writes.
@@ -299,6 +304,11 @@ record Statements(
   /**
    * Merges the stored rows of a page with the transaction's own writes in the same range and home,
    * drops deleted rows, and ends the page at its limits.
+   *
+   * <p>The partition has read the keys in {@code scanned.covered()}. {@code cutAfter} is the last
+   * of these keys if its answer had no room for all. The next page begins after the last visited
+   * row if a limit ends this page early, else after {@code cutAfter}, and else in the scan's next
+   * segment, which is the next partition or home.
    */
   Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
       throws RefusedException {
@@ -312,7 +322,8 @@ record Statements(
           && calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
       }
-      // A page visits only a limited number of the transaction's own writes, and ends there.
+      // A page visits only a limited number of the transaction's own writes, and ends at the last
+      // one that it has visited. The stored rows after that key are left to the next page.
       if (++ownCount > ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
         keys.removeIf(key -> key.compareTo(own) > 0);
         cutAfter = Optional.of(own);

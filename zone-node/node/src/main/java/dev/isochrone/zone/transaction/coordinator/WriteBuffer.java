@@ -182,8 +182,9 @@ final class WriteBuffer {
   }
 
   /**
-   * The number of written rows. A block counts every write, also repeated ones of a row, so blocks
-   * are unpacked long before this number could wrongly exceed the limit.
+   * The number of written rows. A block counts every write, also repeated ones of a row, so this
+   * number can be too high. That can't make a transaction fail, because all blocks are unpacked
+   * once the buffer has reached half of its limits.
    */
   long size() {
     return newest.size() + blockWrites;
@@ -311,6 +312,10 @@ final class WriteBuffer {
     blockBytes += write.bytes();
   }
 
+  /**
+   * Keeps {@code placedBy} only if this is the first write, or all earlier ones used the same
+   * directory.
+   */
   private void notePlacement(Directory directory) {
     placedBy = isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
   }
@@ -325,6 +330,11 @@ final class WriteBuffer {
     }
   }
 
+  /**
+   * Turns a table's block into single writes. A block lists the writes of one row from new to old,
+   * so they are added in reverse, and each replaces the one before it. They keep their numbers, so
+   * {@code inOrder} must be sorted again.
+   */
   private void unpack(int tableId) {
     PackedWrites block = blocks.isEmpty() ? null : blocks.remove(tableId);
     if (block != null) {
@@ -384,8 +394,11 @@ final class WriteBuffer {
   }
 
   /**
-   * Frees memory before a statement writes: it unpacks blocks that are due, sweeps, and spills
-   * payloads if the sweep has not freed enough. After a refusal, all writes are as they were.
+   * Frees memory before a statement writes. It unpacks the blocks that are too large, or all if the
+   * buffer is half full. It sweeps if the payloads on the heap, or the replaced writes, have
+   * reached their limit. Replaced writes that survive the sweep are seen by open marks, so it
+   * refuses if they are still too many. It spills the payloads if they still take half of their
+   * limit. After a refusal, all writes are as they were.
    */
   Step<Step.Ok> makeRoom() {
     unpackIf(block -> block.bytes() > BLOCK_BYTES_MAX || isHalfFull());
@@ -426,6 +439,10 @@ final class WriteBuffer {
     return inOrder.size() - newest.size();
   }
 
+  /**
+   * Drops each replaced write that no open mark sees, and links its successor to its predecessor.
+   * The loop goes from old to new, so that predecessor is never a dropped write.
+   */
   private void sweep() {
     Set<BufferedWrite> dropped = Sets.newIdentityHashSet();
     for (BufferedWrite write : inOrder) {
@@ -442,7 +459,10 @@ final class WriteBuffer {
     nextSweepSize = inOrder.size() + Math.max(SWEPT_WRITES_MIN, inOrder.size() / 4);
   }
 
-  /** Whether an open mark sees the earlier write and not the later one. */
+  /**
+   * Whether an open mark sees the earlier write and not the later one. A mark sees the writes with
+   * lower numbers, so this looks for a mark in {@code (earlier.number, later.number]}.
+   */
   private boolean hasMarkBetween(BufferedWrite earlier, BufferedWrite later) {
     int found = Collections.binarySearch(marks, earlier.number + 1);
     int next = found < 0 ? -found - 1 : found;

@@ -157,7 +157,11 @@ final class StatementRunner {
       this.deadline = TimeLimit.in(timeout.isZero() ? TIMEOUT_DEFAULT : timeout, node.ticker());
     }
 
-    /** Loops over statements that complete at once, because a chain of futures would nest. */
+    /**
+     * Runs the remaining statements, and builds the answer. The number of results so far is the
+     * index of the next statement. It loops over statements that complete at once, because chaining
+     * thousands of completed futures would nest as many calls.
+     */
     CompletableFuture<TransactionAnswer> runRest() {
       while (!answer.hasRefused() && answer.getResultCount() < request.getStatementCount()) {
         CompletableFuture<Void> step = runNext().thenAccept(this::add);
@@ -182,6 +186,8 @@ final class StatementRunner {
       try {
         StatementResult result = outcome.orThrow();
         answerBytes += result.getSerializedSize();
+        // Only a result with rows is refused. Any other statement, such as a commit, has taken
+        // effect, and its result is small.
         if (answerBytes > ANSWER_BYTES_MAX && result.getRowCount() > 0) {
           throw ANSWER_TOO_LARGE.asException();
         }
@@ -283,7 +289,8 @@ final class StatementRunner {
       List<RowName> rows =
           KEY.list(get.getKeyList(), (key, path) -> row(table, KeyWire.read(key, path)));
       // A caller without the permission to lock reads without locks, even if the transaction locks
-      // all rows. If it has asked for locks, admit refuses it and writes the audit record.
+      // all rows. `meets` only tests that permission. If such a caller has asked for locks, `admit`
+      // refuses it and writes the audit record.
       Demand lock = new RowDemands(gateway.directory(), caller.clock()).lock(get);
       boolean mayLock = caller.meets(lock);
       if (get.getForUpdate() && !mayLock) {
@@ -337,6 +344,9 @@ final class StatementRunner {
       RowName row = row(RequestWire.table(table), KeyWire.read(key, KEY));
       Transaction open = begun();
       TableSpec spec = find(row.table());
+      // `spec` decides below whether SQL's constraints and indexes apply, but a plain write looks
+      // the table up again. If DDL gives the table a definition in between, that write would bypass
+      // them. So the commit must fail if the table has changed since this lookup.
       if (spec.attributes().isTransactional() && !spec.isHidden()) {
         open.dependOn(spec); // It may get a definition before the write looks it up again.
       }

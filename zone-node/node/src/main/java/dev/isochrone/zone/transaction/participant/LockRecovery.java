@@ -63,6 +63,10 @@ public final class LockRecovery {
    */
   private record Tenure(
       GroupId log, long term, PartitionIdentity identity, Step<Step.Ok> collected) {
+    /**
+     * Whether the tenure still lasts: the node leads the same log in the same term, and the
+     * partition has no slot that it lacked before.
+     */
     boolean covers(PartitionReplica leader, PartitionIdentity now) {
       return term == leader.term()
           && log.equals(leader.groupId())
@@ -119,7 +123,10 @@ public final class LockRecovery {
   }
 
   /**
-   * Ends once the leader has the locks of its rows. The first call of a tenure starts collecting.
+   * Ends once the leader has the locks of its rows. The first call of a tenure starts collecting,
+   * and all later ones wait for that collection. A partition that has only given slots away keeps
+   * its collection, under its new identity. Below the format level of {@code LOCK_MODES}, nothing
+   * is collected.
    */
   Step<Step.Ok> await(PartitionReplica leader) {
     PartitionIdentity identity = leader.metadata().identity().orElse(null);
@@ -143,6 +150,8 @@ public final class LockRecovery {
                     last != null && last.covers(leader, identity) ? last.collected() : first));
     // Only the caller whose step has entered the map starts the collection.
     if (tenure.collected().equals(next)) {
+      // Drops the locks that this node still has from an earlier tenure. The coordinators report
+      // those that still hold.
       locks.clear(identity::contains);
       Step<?> _ =
           collect(identity.slots()).always(() -> next.future().complete(Outcome.done(Step.Ok.OK)));
@@ -166,6 +175,10 @@ public final class LockRecovery {
     return Step.all(Stream.of(fences.then(any -> Step.OK), rows.then(any -> Step.OK)));
   }
 
+  /**
+   * Collects the fences of table locks. Refused if some may be missing, so that the caller tries
+   * again.
+   */
   Step<Step.Ok> collectFences() {
     return Step.unless(
         namedLocks()
@@ -174,6 +187,10 @@ public final class LockRecovery {
                 hasAll -> hasAll ? Optional.empty() : Optional.of(Refusals.OTHER_DIRECTORY)));
   }
 
+  /**
+   * Restores the locks that one node's transactions hold, page by page. A full page means that more
+   * may follow.
+   */
   private Step<Step.Ok> collect(
       Origin region, NodeId node, List<SlotRange> slots, Optional<Reply.Holding> after) {
     Call collect = new Call.Collect(calls.origin(), slots, after);

@@ -85,6 +85,10 @@ record CutRevert(
             all.stream().flatMap(Optional::stream).sorted(Comparator.comparing(Redo::at)).toList());
   }
 
+  /**
+   * Asks whether an intent's transaction has committed, if the intent has inherited rows of this
+   * partition. Empty if it has none, or has aborted. Refused while the transaction is undecided.
+   */
   private Step<Optional<Redo>> findCommitted(
       PartitionIdentity own, TransactionCommand.Intent intent) {
     List<Mutation> writes =
@@ -109,6 +113,11 @@ record CutRevert(
         });
   }
 
+  /**
+   * Reverts the inherited rows of each transactional table, one table and home after the other. The
+   * versions of the failed region after the cut are <b>lost</b>. {@code completed} names the
+   * commits of the redos, whose writes {@code complete} makes again.
+   */
   private Step<Step.Ok> revertAll(List<Redo> redos) {
     // With a cut at MAX, the operator keeps all that the heirs have.
     if (cut.at().orElseThrow().equals(HlcTimestamp.MAX)) {
@@ -139,8 +148,9 @@ record CutRevert(
   /** Logs one command after another, until no lost version is left. */
   private Step<Step.Ok> revert(Home home, LostVersions lost, Set<RowVersion.CauseOf> completed)
       throws RefusedException {
-    // A row that had moved to the failed region may go back to the last write of its home before
-    // that, so this write must have arrived.
+    // A row may have moved to the failed region shortly before the failover. If all its versions
+    // from there are lost, it goes back to the last write of its earlier home. So the check refuses
+    // until the last writes of the former homes have arrived.
     Checks.require(new Ownership(home.region(), routes.directory(), leader.metadata()).check(home));
     return Step.on(environment.disk(), () -> Step.done(nextCommand(lost, completed)))
         .then(command ->
@@ -190,8 +200,12 @@ record CutRevert(
 
   /**
    * Writes the rows of an intent, unless they already have this content or a later one. It also
-   * stores a <b>receipt</b> for each write, a note that the heir has completed it. So the failed
-   * region's own versions of these writes don't count as lost when they arrive.
+   * stores a <b>receipt</b> for each write, a note that the heir has completed it. The failed
+   * region's own versions of these writes arrive later. Without receipts they would count as lost,
+   * and a replay of them could destroy newer writes.
+   *
+   * <p>A receipt is stored like a version of the row, whose stamp is the commit time. A write that
+   * is skipped gets its receipt only if the row's newest version is greater than that.
    */
   private Step<Step.Ok> complete(Redo redo) throws RefusedException {
     boolean hasReceipts = FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
@@ -243,6 +257,10 @@ record CutRevert(
         .isPresent();
   }
 
+  /**
+   * Whether this region is the rows' home now, and the failed region has lost them in this failover
+   * or later.
+   */
   private boolean isInherited(Home home) {
     return home.region().equals(homes.gateway().localRegion()) && cut.hasTaken(home.former());
   }

@@ -36,12 +36,13 @@ import java.util.function.Supplier;
 /**
  * An heir's search for late writes that only other regions have, as long as this replica leads. For
  * example, us-east is failed over to eu-west, and one of its last writes has reached only ap-south.
- * ap-south would serve that write if it became the next heir. So the leader in eu-west reads the
- * inherited rows that us-east wrote after its frontier from each other region, and {@link
- * Corrections} overrides them.
+ * ap-south would serve that write if it became the next heir. So the leader in eu-west asks each
+ * other region for the inherited rows that us-east wrote after eu-west's frontier of us-east. For
+ * each such row that is newer than its own, {@link Corrections} writes the heir's row again, so
+ * that it wins in all regions, and keeps the late write as a conflict record.
  *
- * <p>A second search finds nothing, so the next leader simply begins again. Used by one thread;
- * never blocks.
+ * <p>A corrected row needs no second correction, so the next leader simply begins again. Used by
+ * one thread; never blocks.
  */
 public final class LateWriteSearch {
   private static final Refusal UNAWARE =
@@ -135,6 +136,10 @@ public final class LateWriteSearch {
     return tasks;
   }
 
+  /**
+   * The tables of which this region has rows that the failed region once had. Each comes with all
+   * former homes of this region's rows, as in {@code Task.tables}.
+   */
   private Map<Integer, Map<Region, Integer>> findInherited(Directory current, Region failed) {
     Map<Integer, Map<Region, Integer>> tables = new HashMap<>();
     for (TableSpec table : current.tables().values()) {
@@ -166,8 +171,10 @@ public final class LateWriteSearch {
     }
 
     /**
-     * The time up to which this partition has all writes of the failed region. If that region has
-     * started from older disks, its later frontiers have skipped lost versions, and don't count.
+     * The time up to which this partition has all writes of the failed region. That is its
+     * frontier, unless the region may have started from older disks. It may then have lost versions
+     * that another region has, and its later frontiers pass over them. So only the frontier from
+     * before that start counts.
      */
     private HlcTimestamp receivedUpTo() {
       PartitionMetadata log = replica.metadata();
@@ -177,8 +184,10 @@ public final class LateWriteSearch {
     }
 
     /**
-     * Accepts a page only from a partition that has frozen the failover. From then on, it takes
-     * only the writes that {@link HeirsFirst} releases, so no further late write can appear there.
+     * Accepts a page only from a partition that has frozen the failover. From then on, that
+     * partition takes only those writes of the failed region that {@link HeirsFirst} releases,
+     * which have gone to their heirs first. So no late write that this heir lacks can appear there
+     * after the page was read.
      */
     @Override
     public CompletableFuture<Outcome<ApplyResult.Acknowledged>> take(RestorePage page) {
@@ -226,8 +235,9 @@ public final class LateWriteSearch {
     }
 
     /**
-     * The next correction. It is refused while this partition's disks may be older ones, because
-     * the replica could take its own lost rows for late writes.
+     * The next correction; empty if none is needed. A correction is refused while this partition's
+     * disks may be older ones. The replica could then lack rows that it once had, and take their
+     * copies in the other region for late writes.
      */
     private Outcome<Optional<TransactionCommand.Revert>> nextCommand(List<KeyedRow> copies) {
       Optional<Refusal> doubt = replica.checkVerified();

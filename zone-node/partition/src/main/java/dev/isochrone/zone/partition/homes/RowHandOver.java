@@ -69,9 +69,15 @@ public final class RowHandOver {
   }
 
   /**
-   * Proposes the next rows for the outbox. A pass waits while the cut of a failover may be open,
-   * because an heir refuses the failed region's versions meanwhile. It also waits if this region's
-   * own departure is sealed, which means that the other regions have no links to it any more.
+   * Proposes the next rows for the outbox. A pass waits in these cases:
+   * <ul>
+   * <li>This replica does not lead, or its log lacks a pending departure.
+   * <li>The cut of a failover may be open, because an heir refuses the failed region's versions
+   * meanwhile.
+   * <li>Learners might drop the rows; see {@code mayBeForgotten}.
+   * <li>This region's own departure is sealed, which means that the other regions have no links to
+   * it any more.
+   * </ul>
    *
    * @return completes when the rows are in the outbox or were refused; call this method again then.
    * Empty if there is nothing to do now
@@ -83,8 +89,9 @@ public final class RowHandOver {
       pass = null;
       return Optional.empty();
     }
-    // Wait until the log has the departures. Changes after that entry reach the learners anyway
-    // (see waitingForDirectory), so the pass must cover all changes before it.
+    // Wait until the log has the departures. From that entry on, links send new changes to the
+    // learners too, or wait for a directory that names them (see waitingForDirectory). A pass that
+    // begins afterwards reads all earlier changes, so none falls in between.
     Departures logged = replica.metadata().parts().departures();
     if (!replica.isLeader()
         || !pending.stream().allMatch(logged::hasReached)
@@ -101,8 +108,9 @@ public final class RowHandOver {
   }
 
   /**
-   * Whether learners might drop the rows. During a relocation, they keep rows only if the batch
-   * names the home version that the departure has raised, so the log must have frozen that first.
+   * Whether learners might drop the rows. A departure raises the home version, and each batch of a
+   * link names the version that this log has frozen. During a relocation, a learner keeps the rows
+   * only if the batch names the raised version. So the log must have frozen that version first.
    */
   private boolean mayBeForgotten(Directory current) {
     return current.relocation().isPresent()
@@ -137,16 +145,25 @@ public final class RowHandOver {
     };
   }
 
+  /** Whether the log has a later stage of the table's relocation than the directory. */
   private boolean lacksRelocation(int tableId) {
     ActiveRule rule = replica.metadata().parts().rules().get(tableId);
     return rule != null && rule.relocatedAt() > directory.get().overrides().versions().current();
   }
 
+  /**
+   * Whether the log has frozen a home version that the directory lacks. Rows may then have other
+   * homes than the directory says. That matters if the peer gets only some rows of a table.
+   */
   private boolean lacksMove() {
     return replica.metadata().parts().freeze().homeVersion()
         > directory.get().overrides().versions().current();
   }
 
+  /**
+   * Whether the table has a limited number of copies, and the log has a departure that the
+   * directory lacks, or has only at an earlier stage.
+   */
   private boolean lacksLearners(int tableId) {
     Directory current = directory.get();
     for (Departure logged : replica.metadata().parts().departures().byOrigin().values()) {

@@ -110,6 +110,8 @@ public final class LinkedOutbox implements PeerAckListener {
 
   @Override
   public void onChangesLost(Origin peer, long position) {
+    // If the peer's position lies within the outbox, the outbox has another change there by now.
+    // The last argument says that.
     long last = lineage().offset() + replica.metadata().time().announced().sequence();
     replica.reportLoss(peer, position, position <= last);
   }
@@ -143,7 +145,12 @@ public final class LinkedOutbox implements PeerAckListener {
 
   /**
    * Reads the changes after a position. A peer from before the last renumbering continues with the
-   * first renumbered change, without a gap if it lacks nothing that was trimmed.
+   * first renumbered change.
+   *
+   * <p>Such a peer lacks nothing that can still be sent if its position is at least {@code
+   * lineage.oldest()}, and no renumbered change was trimmed. The slice then begins at the peer's
+   * own position, so that the link sees no hole. Otherwise the slice begins later, and the link
+   * finds that the peer needs a copy.
    */
   private OutboxSlice read(Lineage lineage, long from, int bytesMax, boolean withCopies) {
     if (lineage.offset() == 0) {
@@ -204,6 +211,8 @@ public final class LinkedOutbox implements PeerAckListener {
 
     @Override
     public OutboxWatermark announced() {
+      // Ask before reading the metadata. In the other order, the partition could become verified in
+      // between, and the freeze of its unverified state would be sent.
       boolean isWithheld = replica.mayLackOwnWrites(); // Before the state that it speaks of.
       PartitionMetadata metadata = replica.metadata();
       OutboxWatermark announced = metadata.time().announced();
@@ -239,9 +248,13 @@ public final class LinkedOutbox implements PeerAckListener {
 
     /**
      * Compares the peer's frontiers with the times that this log has closed, and returns whether
-     * the link may open. A <b>gap</b> is a period that the log has skipped at a start. A frontier
-     * in a gap proves that the disks went back, and is logged as a loss. The loss is too old if
-     * other regions may have forgotten deletions that happened since the gap began.
+     * the link may open. The peer reports two: the lowest of all its partitions, and that of the
+     * partition that is furthest ahead.
+     *
+     * <p>A <b>gap</b> is a period that the log has skipped at a start, and so has never closed. A
+     * frontier is always a time that this partition once closed. So a frontier in a gap proves that
+     * the disks went back, and is logged as a loss. The loss is too old if other regions may have
+     * forgotten deletions that happened since the gap began.
      *
      * <p>A frontier after the last closed time proves nothing, because a new leader may not have
      * applied its whole log yet; the peer then stays unverified.
@@ -258,7 +271,8 @@ public final class LinkedOutbox implements PeerAckListener {
       if (gap.isPresent() && kept.isPresent()) {
         long ageMillis = known.closed().millis() - gap.get().skipped().after().millis();
         boolean isTooOld = !kept.get().isZero() && ageMillis >= kept.get().toMillis();
-        // Apply ignores positions before the last renumbering, which may be all that the peer has.
+        // Apply ignores a loss at a position before the last renumbering, and the peer may have
+        // only such positions. So the loss names at least the first position after it.
         long position =
             Math.max(
                 applied.greatestCursor(),
@@ -287,6 +301,8 @@ public final class LinkedOutbox implements PeerAckListener {
      * therefore never were in this outbox. It may if it has restarted, perhaps from older disks,
      * and its frontier is before the split or merge. Once a later time has reached the peer, this
      * check has already been made.
+     *
+     * <p>The answer is false if the peer needs or gets a copy anyway, and below format level 3.
      */
     @Override
     public boolean mayLackInheritedRows(Inbox.Applied applied) {
@@ -318,7 +334,13 @@ public final class LinkedOutbox implements PeerAckListener {
 
     /**
      * Reads the changes after a position, with the rows of the peer's copy if it gets one. For a
-     * peer that needs a copy, the slice begins after that position, so the link finds a gap.
+     * peer that needs a copy, the slice begins after that position, so the link takes the changes
+     * for trimmed, and asks for a copy.
+     *
+     * <p>Once a copy has begun, the changes after the peer's position are usually trimmed. If the
+     * peer has nothing of the copy yet, it skips them, and continues at the copy's begin. If it has
+     * acknowledged a part of the copy and still asks for trimmed changes, it has lost that part.
+     * The slice then keeps its later start, which leads to another copy.
      */
     private OutboxSlice readChanges(long from, int bytesMax) {
       PartitionMetadata metadata = replica.metadata();
@@ -341,8 +363,10 @@ public final class LinkedOutbox implements PeerAckListener {
           progress.acknowledged() == begin && from < lineage.offset() + begin;
       if (slice.from() > from && hasNothingOfCopy) { // Else it lost a part, and needs another copy.
         OutboxSlice rows = slice(lineage, begin, bytesMax, /* withCopies= */ true);
-        // Jump to the begin of the copy only together with its first rows. A former leader knows
-        // the position before the first row, and could close a time there.
+        // Jump to the begin of the copy only together with its first rows, or if the copy is
+        // complete without any. A former leader knows the position before the first row, but not
+        // the copy. It could send a closed timestamp to a peer at that position, which still lacks
+        // the rows.
         boolean hasRows = rows.to() > rows.from() || !progress.isCopying();
         slice =
             from(
@@ -358,8 +382,9 @@ public final class LinkedOutbox implements PeerAckListener {
     }
 
     /**
-     * The slice without its closed timestamp if it is a part of the copy. The end of the copy
-     * counts as a part: the peer may have had all changes before the copy was known to be complete.
+     * The slice without its closed timestamp if it is a part of the copy. A slice that ends exactly
+     * at the end of the copy counts as a part: the peer may have had all changes before the copy
+     * was known to be complete.
      */
     private OutboxSlice withTime(OutboxSlice slice, Lineage lineage) {
       long to = slice.to() - lineage.offset();
@@ -369,7 +394,10 @@ public final class LinkedOutbox implements PeerAckListener {
               slice.from(), slice.to(), slice.endsInsideEntry(), HlcTimestamp.MIN, slice.changes());
     }
 
-    /** The last sequence of the peer's copy; -1 if it gets none. */
+    /**
+     * The last sequence of the peer's copy; -1 if it gets none. {@code Copy.OPEN}, the greatest
+     * long, while rows are still being added.
+     */
     private long endOfCopy(PartitionMetadata metadata) {
       PeerProgress progress = metadata.parts().peers().get(peer);
       if (progress == null || progress.copy().isEmpty()) {

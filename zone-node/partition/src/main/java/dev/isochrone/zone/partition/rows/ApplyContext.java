@@ -129,11 +129,13 @@ public record ApplyContext(
     }
     int routedRule = mutation.routedBy().ruleVersion();
     // A write is outdated if its directory is from before the table's last relocation (relocatedAt
-    // is a home version, or 0). If the table has homes, the same holds for the last freeze.
+    // is a home version, or 0). If the table has homes, a write is also outdated if its directory
+    // is from before the last freeze.
     int homeVersionMin =
         Math.max(rule.relocatedAt(), rule.locality().isHomed() ? freeze.homeVersion() : 0);
-    // A relocation's rule must be in the log before the rows that it routes. Otherwise the link of
-    // a leader with an older directory would not know the holders of these rows.
+    // Only a relocation gives a rule another version than 1. Such a rule must be in the log before
+    // the rows that it routes. Otherwise the link of a leader with an older directory would not
+    // know the holders of these rows.
     boolean isAheadOfLog =
         HomeVersions.isOfRelocation(routedRule) && routedRule > rule.ruleVersion();
     if (mutation.routedBy().homeVersion() < homeVersionMin || isAheadOfLog) {
@@ -153,8 +155,11 @@ public record ApplyContext(
   }
 
   /**
-   * Whether a write may have its home epoch. Usually that is the epoch of the table's rule. Rows
-   * that have moved here, or that a departed region has left, can have a later one.
+   * Whether a write may have its home epoch. Usually that is the epoch of the table's rule. In a
+   * table with homes, it can be later in two cases. Rows that have moved here have the home version
+   * of their move, which can't be later than the directory that has routed the write. And the rows
+   * that a departed region has left have a later epoch, so once the log has any departure, every
+   * later epoch passes.
    */
   private boolean isValidEpoch(ActiveRule rule, Mutation.RoutedBy routedBy) {
     int epoch = routedBy.homeEpoch();

@@ -76,6 +76,8 @@ record SplitApplier(
           isAt(adopt.after()) ? Optional.of(adopt(adopt)) : Optional.empty();
       case SplitStep.Begin begin ->
           // The child's writes must be later than every time that its parent had closed for them.
+          // So BEGIN has no effect until the time of its log entry is after the parent's last time
+          // at GIVE.
           isAt(begin.after()) && entryAt.isAfter(begin.transfer().giver().time().last())
               ? Optional.of(begin(begin.transfer()))
               : Optional.empty();
@@ -99,8 +101,12 @@ record SplitApplier(
   }
 
   /**
-   * Gives slots away, unless that is done or another transfer is under way. A partition that has or
-   * may have lost changes on older disks waits, because the taker would hide that loss.
+   * Gives slots away, unless that is done or another transfer is under way. A partition also waits
+   * if it has lost changes on older disks ({@code loss}), or has not been compared with all peers
+   * since it started ({@code unverified}), because the taker would hide such a loss.
+   *
+   * <p>The transfer keeps the partition's whole metadata as of now, from which the taker later gets
+   * its cursors, freeze and closed timestamp.
    */
   private Optional<Result> give(SplitStep.Give give) {
     boolean isDue = before.identity().filter(give::isDueFor).isPresent();
@@ -113,6 +119,10 @@ record SplitApplier(
         new Result(Optional.of(give.kept()), before.time(), before.parts().with(after(transfer))));
   }
 
+  /**
+   * The progress with this transfer under way and nothing copied. It counts the taker among the
+   * region's partition ids, and dates the change just after the giver's last time.
+   */
   private SplitProgress after(SplitProgress.SlotTransfer transfer) {
     return new SplitProgress(
         Math.max(split().partitions(), transfer.partition() + 1),
@@ -123,8 +133,12 @@ record SplitApplier(
   }
 
   /**
-   * Whether a SYNC continues where the last one has ended. A partition that already serves takes
-   * slots only by a merge, so only from a child, which has a greater id, and from each child once.
+   * Whether a SYNC continues where the last one has ended. Once the partition is taking, that is,
+   * copies the rest of what the giver had at GIVE, no SYNC applies any more.
+   *
+   * <p>A partition without an identity is a new child, which syncs from its parent. A partition
+   * that already serves takes slots only by a merge, so only from a child, which has a greater id,
+   * and from each child once.
    */
   private boolean isDue(SplitStep.Sync sync) {
     return split().adopted().equals(sync.after())
@@ -210,9 +224,13 @@ record SplitApplier(
 
   /**
    * Appends a change from the parent's outbox to the child's. These changes are older than the
-   * present log entry, so they must not carry its closed timestamp. They get a time from before the
-   * parent's entry that has the step's first change, because the rest of that entry may come in the
-   * next step.
+   * present log entry, so they must not carry its closed timestamp.
+   *
+   * <p>Nor may they carry the closed timestamp of their own entry in the parent: the rest of that
+   * entry may come in the next step, and a peer would take the time as a promise that it has them
+   * all. So they get a time from before the parent's entry that has the step's first change. Each
+   * command of an entry uses at most one timestamp, so going back by {@code PER_ENTRY_MAX} is
+   * enough.
    */
   private void adoptChange(OutboxRecord change, boolean isFirst) {
     if (isFirst) {
@@ -248,7 +266,11 @@ record SplitApplier(
         parent.parts().withPeers(peers).withRules(rules).with(after(transfer).completed()));
   }
 
-  /** A peer that lacked more than the parent's outbox had gets a copy of the child's rows. */
+  /**
+   * The child's progress for a peer. If the parent's outbox had all that the peer lacked, the child
+   * has these changes now, under new sequences, so the peer starts at 0. A peer that lacked more
+   * than the parent's outbox had gets a copy of the child's rows.
+   */
   private static PeerProgress inherit(PeerProgress progress) {
     if (progress.state() == PeerProgress.State.REMOVED) {
       return progress;
@@ -258,6 +280,11 @@ record SplitApplier(
         : PeerProgress.ofNewRegion().paused(progress.paused());
   }
 
+  /**
+   * Removes some rows and records of the child that has got them. A step for another transfer has
+   * no effect. A step that is not the last one removes rows but leaves the metadata alone, so its
+   * result is empty too.
+   */
   private Optional<Result> release(SplitStep.Release release) {
     if (split().transfer().filter(transfer -> transfer.partition() == release.child()).isEmpty()) {
       return Optional.empty();

@@ -110,6 +110,8 @@ final class EntrySweep {
               .get(Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
       var present = transaction.table(spec).get(Lists.transform(entries, Row::key), Guard.LOCK);
       for (int i = 0; i < entries.size(); i++) {
+        // `holders` are the rows that the claims name, and `present` the claims as they are stored
+        // now.
         if (holders.get(i).isEmpty()
             && present.get(i).equals(Optional.of(entries.get(i).document()))) {
           transaction.table(spec).delete(entries.get(i).key());
@@ -122,7 +124,10 @@ final class EntrySweep {
   /**
    * Computes and erases the entries of the {@code computable} indexes. It removes an index from
    * that set once an entry may have been missed, and all of them if a leader lacks a version of a
-   * row.
+   * row. {@code run} then scans the removed indexes.
+   *
+   * <p>The keys of the repair marks go into {@code computed} like those of entries, so that the
+   * same listing of deleted keys finds them.
    */
   private void computeAndErase() {
     List<Key> keys = NamedRows.storedKeys(table, batch.keySet());
@@ -161,6 +166,7 @@ final class EntrySweep {
     }
     try {
       @Nullable Object[] row = table.codec().decode(key, Chunks.withNulls(version));
+      // A key that is too long to be stored can't have been an entry.
       index.withClaims().stream()
           .flatMap(each -> each.allEntries(row, cascade.checkCancelled()))
           .map(Row::key)
@@ -177,7 +183,11 @@ final class EntrySweep {
     return Lists.transform(index.inputs(), at -> table.columns().get(at).field());
   }
 
-  /** Erases in all indexes at once, because each erasure waits for all regions. */
+  /**
+   * Erases in all indexes at once, because each erasure waits for all regions. If the deleted keys
+   * of an index include a repair mark, the computed entries may be incomplete. That index is then
+   * left to the scan.
+   */
   private void eraseComputed() {
     Map<TableSpec, List<Key>> own = new HashMap<>();
     for (Index index : computed.keySet()) {
@@ -197,6 +207,11 @@ final class EntrySweep {
         .forEachRemaining(keys -> calls.eraseDeleted(Map.of(index.entries().spec(), keys)));
   }
 
+  /**
+   * Lists the entries in these ranges that are deleted but not yet erased. Several rows can have
+   * had a unique entry in turn, and each version names its row, so the versions are listed too. Any
+   * other entry names its only row in its key.
+   */
   private Iterator<Listed> listDeleted(Index index, Collection<ScanRange> ranges) {
     return calls.listDeleted(
         index.entries().spec(),
@@ -215,7 +230,11 @@ final class EntrySweep {
 
   /**
    * Whether a row of the batch has had the entry, and all other rows that had it are erased.
-   * Otherwise reads of the past still need it.
+   * Otherwise reads of the past still need it. For example, a unique e-mail address may have
+   * belonged to another customer first.
+   *
+   * <p>{@code others} begins with all rows that have had the entry. It loses those of the batch,
+   * and then those whose newest version is an erasure.
    */
   private boolean isOnlyOfBatch(Listed entry) {
     List<Key> others = new ArrayList<>(DeletedRowSearch.rowsOf(entry));

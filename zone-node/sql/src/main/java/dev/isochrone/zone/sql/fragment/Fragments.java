@@ -231,6 +231,8 @@ public final class Fragments implements FragmentServer {
               calls.in(deadline.remainingNanos() < LATE.toNanos() ? LATE_PAGE_TIME : PAGE_TIME);
           PageRows rows = new PageRows(source, call, end, checkWanted);
           try {
+            // With a join, a page can end in the middle of a stored row. `skip` is the number of
+            // that row's joined rows that earlier pages have returned.
             return rows.reply(decoded.run(rows, call.pieces().get(0).skip(), job.rowsMax()));
           } catch (PageRows.Stopped e) {
             throw e.refusal().asException();

@@ -118,6 +118,11 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     this.turn = new AtomicLong(node.random().getAsLong());
   }
 
+  /**
+   * Sends nothing if no node of the home is connected, if the home does not answer this node's
+   * probes, or if the caller's credentials are not valid any more. The request carries only the
+   * caller's identity and no token, so the receiver could not notice the last case.
+   */
   @Override
   public Optional<CompletableFuture<Outcome<Answer>>> send(
       Region home, Caller caller, Bytes statement, boolean isWrite) {
@@ -132,6 +137,8 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     var call =
         new ControllerClient(node.channels(), List.of(chosen), isWrite ? WRITE_MAX : QUERY_MAX)
             .callLeader(SqlSessionsGrpc.getRunStatementMethod(), requestOf(caller, statement));
+    // Later statements go to the next node if this call fails, or takes longer than a statement may
+    // take to begin its commit. Calls that fail together move the turn only once.
     var _ =
         call.thenApply(Outcome.Done.class::isInstance)
             .completeOnTimeout(false, AGE_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -139,6 +146,11 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     return Optional.of(call.thenApply(outcome -> outcome.map(this::read)));
   }
 
+  /**
+   * Sends nothing if the node is unknown or not connected, or if the caller's credentials are not
+   * valid any more. It also sends nothing if the audit log records reads, because these records
+   * belong in the log of the caller's node.
+   */
   @Override
   public Optional<CompletableFuture<Outcome<Answer>>> sendQuery(
       NodeId to, Caller caller, Bytes query) {
@@ -194,6 +206,8 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             .setCaller(requestOf(caller, Bytes.EMPTY))
             .putAllHiddenIds(hiddenIds)
             .build();
+    // The call gets a gRPC context of its own, which is cancelled when the result completes. So a
+    // caller that cancels the result also ends the work at the other node.
     Context.CancellableContext call = Context.ROOT.withCancellation();
     CompletableFuture<Outcome<Bytes>> result = new CompletableFuture<>();
     call.run(() -> {
@@ -272,6 +286,11 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     }
   }
 
+  /**
+   * Does the work of DDL for another residency domain. It first waits until this node's directory
+   * is at least as new as the sender's. Returns the encoded error if the wait or the work fails,
+   * and otherwise an output without rows.
+   */
   private Bytes runWork(
       RunDomainWorkRequest request, NodeStores stores, DirectorySpread spread, Context call) {
     RunStatementRequest from = request.getCaller();
@@ -338,8 +357,10 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   }
 
   /**
-   * Whether a forwarded statement may still begin its commit: it is recent enough that its sender
-   * still waits, it was sent with this node's directory, and this node is not stopping.
+   * Whether a forwarded statement may still begin its commit. It must have been sent less than
+   * {@code AGE_MAX} ago, so that its sender still waits. The sender must have had the same version
+   * of the global directory as this node has now. And this node must not be stopping. Otherwise the
+   * statement is <b>handed back</b>: it is rolled back here, and its sender runs it itself.
    */
   private boolean isCurrent(RunStatementRequest request) {
     long ageMillis = node.clock().now().millis() - new HlcTimestamp(request.getClock()).millis();

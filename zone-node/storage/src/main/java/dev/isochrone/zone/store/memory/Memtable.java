@@ -116,6 +116,8 @@ public final class Memtable {
    * trace, and never reaches the engine.
    */
   public void add(StoredRecord record) {
+    // If this memtable has the key already, as the removal of a record, the engine may still have
+    // that record. A later removal must then be flushed, so the key does not count as added.
     if (replace(record) == null) {
       added.add(record);
     }
@@ -123,7 +125,9 @@ public final class Memtable {
 
   /** Adds, replaces or removes a record. */
   public void put(StoredRecord record) {
-    // If this memtable added the record, its removal need not be flushed.
+    // `replace` stores the record, and returns the former one. If that one is in `added`, only this
+    // memtable has ever had the key, so a removal need not be flushed. Any other change also takes
+    // the key out of `added`.
     if (added.remove(replace(record)) && record.isRemoved()) {
       records(record.keyspace()).remove(record.key());
       addBytes(-bytesOf(record));
@@ -193,7 +197,12 @@ public final class Memtable {
     return Objects.requireNonNull(records.get(keyspace), "the keyspace is not in Keyspaces.ALL");
   }
 
-  /** The outbox records after a sequence. They may include trimmed ones. Lazy. */
+  /**
+   * The outbox records after a sequence. They may include trimmed ones. Lazy.
+   *
+   * <p>The records of a log entry have consecutive sequences that end at its key. So the last
+   * {@code key - sequence} of them are wanted, or all if the entry has fewer.
+   */
   Iterable<OutboxRecord> outboxAfter(long sequence) {
     return FluentIterable.from(outbox.tailMap(sequence, false).entrySet())
         .transformAndConcat(entry -> {

@@ -69,8 +69,10 @@ public record Cursor(
     boolean isOutdated = batch.interval().to() < sequence;
     HlcTimestamp reached = isOutdated ? frontier : frontier.max(batch.closed());
     HlcTimestamp decided = isOutdated ? resolved : resolved.max(batch.resolved());
-    // A withheld freeze shows that the origin is unverified. That ends with the first other batch
-    // that advances the frontier: after a restore, only the end of the copy of all rows does so.
+    // A withheld freeze shows that the origin is unverified. The frontier from before the first
+    // such batch is kept as the last one that can be trusted. That ends with the first batch that
+    // withholds no freeze and advances the frontier. An origin that has restored lost changes sends
+    // a copy of all rows, and advances the frontier only at the end of that copy.
     HlcTimestamp unverified =
         batch.freeze().isWithheld()
             ? verifiedFrontier()
@@ -97,7 +99,10 @@ public record Cursor(
     return unverifiedAfter.equals(HlcTimestamp.MAX);
   }
 
-  /** Whether a freeze waits until the origin's disks are verified. */
+  /**
+   * Whether a freeze waits until the origin's disks are verified: the origin is unverified, and has
+   * named a freeze that is not received yet.
+   */
   public boolean isFreezeWithheld() {
     return !isVerified() && heardFreeze() > receivedFreeze();
   }
@@ -109,7 +114,9 @@ public record Cursor(
 
   /**
    * For a merge of two partitions of this region, which have these two cursors of one origin: the
-   * cursor that is true for the rows of both.
+   * cursor that is true for the rows of both. It has the lower progress of the two, and the newer
+   * knowledge of the origin's layout and freezes. If only one cursor says that the origin has
+   * merged away, the other one counts.
    */
   public Cursor lower(Cursor other) {
     if (isMerged() || other.isMerged()) {
@@ -160,6 +167,10 @@ public record Cursor(
     /**
      * The state after a batch that names a freeze, when all changes up to {@code frontier} have
      * arrived.
+     *
+     * <p>{@code reached} is the newest of the three freezes whose time the frontier has reached:
+     * the received, the awaited or the named one. A freeze stays awaited until it or a later one is
+     * reached. The named freeze then takes its place.
      */
     Freezes after(Freeze named, HlcTimestamp frontier) {
       if (named.homeVersion() <= received.homeVersion() && awaited.equals(received)) {

@@ -95,7 +95,8 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
 
   /**
    * Forgets the copy of all rows once the outbox has trimmed all of it. The copy stays if the peer
-   * has acknowledged nothing since it began, because that peer may not even have begun to receive
+   * has acknowledged nothing since it began. {@code copying} sets {@code acknowledged} to the
+   * copy's begin without hearing from the peer, so such a peer may not even have begun to receive
    * it.
    */
   public PeerProgress trimmed(long outboxTrimmed) {
