@@ -112,7 +112,14 @@ final class CutSurvey {
         .findAny();
   }
 
-  /** For each partition of the heirs that answered: the question, and the node to ask. */
+  /**
+   * For each partition of the heirs that answered: the question, and the node to ask. There are
+   * none if the cut is not known (MIN).
+   *
+   * <p>A question names how far the partition had applied the failed region's changes at the
+   * survey, as the sum of its positions in that region's outboxes. The changes beyond these count
+   * as unreceived, so the partition marks its answer as incomplete if it has applied more since.
+   */
   Map<RevertedQuery, NodeId> queries() {
     Map<RevertedQuery, NodeId> queries = new LinkedHashMap<>();
     if (cut.at().equals(Optional.of(HlcTimestamp.MIN))) {
@@ -154,6 +161,8 @@ final class CutSurvey {
             .flatMap(List::stream)
             .filter(writes -> !completed.contains(writes.commit()))
             .toList();
+    // A count is exact only from a leader, because a follower may not have applied the last writes.
+    // The result is exact if every partition of every heir has given such a count.
     long exact =
         reverted.entrySet().stream()
             .filter(count ->
@@ -196,7 +205,12 @@ final class CutSurvey {
           .orElse(unreceived);
     }
 
-    /** The lost commits of these tables; empty if the cut concerns none of them. */
+    /**
+     * The lost commits of these tables; empty if the cut concerns none of them. The number is that
+     * of the distinct lost commits in all inherited tables, so a commit that wrote several tables
+     * counts once. The time of the newest loss, and whether the result is exact, come from the lost
+     * writes of these tables.
+     */
     Optional<Loss> transactions(List<FailoverPreview.TableChange> tables) {
       long count =
           inherited.values().stream()

@@ -214,6 +214,8 @@ public final class GroupMember implements AutoCloseable {
     if (!read.from.equals(due.get(shard))) {
       return Optional.empty(); // Another member has the shard, or has moved it.
     }
+    // The refusal at the end of a replaced table is thrown below, but only once each of this
+    // member's shards has reached that end at its present position.
     if (isAtEnd(read)) {
       ended.put(shard, read.from);
       if (!ended.entrySet().containsAll(due.entrySet())) {
@@ -222,6 +224,7 @@ public final class GroupMember implements AutoCloseable {
     }
     Batch batch = new Batch(shard, read.from, read.page.join().orThrow());
     if (batch.page.changes().isEmpty()) {
+      // An empty page is committed here, because it still moves the position on in time.
       batch.commit(); // Or the position of a quiet shard would leave the history.
       return Optional.empty();
     }
@@ -260,6 +263,8 @@ public final class GroupMember implements AutoCloseable {
             idleFeeds.remove(shard),
             () -> client.feed(definition.table(), definition.scopeOf(shard), from.start()));
     feed.seek(from.start());
+    // The table may have been renamed, or replaced by a load. The id in the token, and the table's
+    // identity, let the feed find it under its present name.
     int tableId = from.findToken().map(FeedToken::tableId).orElse(table.id());
     feed.follow(new FollowedTable(definition.table(), tableId, table.identity()));
     return new Read(feed, from, CompletableFuture.supplyAsync(() -> next(feed), readers));

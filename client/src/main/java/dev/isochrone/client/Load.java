@@ -110,7 +110,9 @@ public final class Load implements AutoCloseable {
       unused = repeat(LoadsGrpc.getCommitMethod(), client.newDeadline());
     } catch (RefusedException e) {
       // An attempt to commit may still be on its way. The rollback settles this: its answer says
-      // whether the load has committed.
+      // whether the load has committed. If the rollback is refused too, the outcome is unknown,
+      // unless the commit was refused with TRANSACTION_ENDED, which says that the load was rolled
+      // back. If the answer says "committed", this method succeeds despite the refusal.
       Outcome<LoadAnswer> ended = rollBack();
       if (ended instanceof Outcome.Refused<LoadAnswer>
           && e.refusal().code() != RefusalCode.TRANSACTION_ENDED) {
@@ -139,7 +141,12 @@ public final class Load implements AutoCloseable {
     return repeat(LoadsGrpc.getRenewMethod(), deadline);
   }
 
-  /** Repeats a call until it succeeds, and the load waits for nothing. */
+  /**
+   * Repeats a call until it succeeds, and the load waits for nothing. An answer that names
+   * something to wait for counts as {@code REGION_BUSY}. After that and after {@code LOCKED}, which
+   * are the same at every node, it asks the same node again; after other refusals, the next node.
+   * It gives up at the deadline, or after a refusal of the kind {@code NEVER}.
+   */
   private LoadAnswer repeat(MethodDescriptor<LoadRequest, LoadAnswer> method, TimeLimit deadline)
       throws RefusedException, InterruptedException {
     List<Address> servers = dispatcher.directories().servers();

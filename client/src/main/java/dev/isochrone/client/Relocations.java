@@ -157,6 +157,8 @@ public final class Relocations {
     // ends, so it is kept in case the next relocation begins before a poll sees the end.
     Optional<RelocationStatus> decided = Optional.empty();
     Optional<RelocationStatus> status = poll();
+    // Polls until the status is of an ended relocation, or of another one. An empty status says
+    // nothing, so the polling goes on.
     while (status.filter(known -> known.hasEnded() || known.id() != id).isEmpty()) {
       if (deadline.isExpired()) {
         throw Refusal.of(
@@ -190,6 +192,8 @@ public final class Relocations {
                   + "; a dry run shows whether anything is left to do")
           .asException();
     }
+    // Waits until the client's directory has the end too. A directory from before the relocation
+    // has none under way either, so its home version must also be past the relocation's id.
     client.awaitDirectory(
         known -> known.overrides().versions().current() > id && known.relocation().isEmpty());
     return status.orElseThrow();

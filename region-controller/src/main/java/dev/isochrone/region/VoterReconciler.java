@@ -250,7 +250,11 @@ final class VoterReconciler {
   /**
    * Finds out why Ratis has stopped this controller's member of the global directory, if it has. If
    * the group has taken the vote away, the controller waits to be admitted again. Otherwise the
-   * stop counts as a failure after a few surveys, unless this controller's region was removed.
+   * stop counts as a failure after a few surveys.
+   *
+   * <p>It never does if this controller's region was removed, because that region's nodes still
+   * need a controller. The stopped member may have missed the removal, so the newest directory of
+   * the other controllers is checked too before the controller fails.
    */
   private void explainStop() throws IOException {
     Optional<Throwable> cause = globalSeat.stopped();
@@ -307,7 +311,8 @@ final class VoterReconciler {
 
   /**
    * The controllers that shall vote, with their Raft endpoints. The candidates are the present
-   * members and the controllers that were ready to vote in the last survey.
+   * members and the controllers that were ready to vote in the last survey. Each has a {@code
+   * Claim} to a vote: it votes now, it votes but has been silent for too long, or it is ready.
    *
    * @param staying the controllers of the regions that were not removed
    */

@@ -172,6 +172,7 @@ public final class WriteSessionManager {
    * Returns a sequence after the write's outcome was reported. The write must not be sent again.
    */
   public void release(AssignedSequence assigned) {
+    // True if the partition's window was full and now has room, so a waiting write can go.
     if (assigned.tracker.done(assigned.sequence.sequence())) {
       admit();
     }
@@ -227,6 +228,12 @@ public final class WriteSessionManager {
     admit();
   }
 
+  /**
+   * Handles a failure to open a session. After a transient refusal it tries again later. {@code
+   * isOpening} stays set meanwhile, so that no write starts a second attempt. If the servers don't
+   * support sessions, all writes go without one from now on. Any other refusal rejects the waiting
+   * writes.
+   */
   private void failed(Refusal refusal) {
     boolean canRetry =
         refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;

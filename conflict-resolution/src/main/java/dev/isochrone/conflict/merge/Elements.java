@@ -78,9 +78,10 @@ public final class Elements {
   }
 
   /**
-   * Keeps only the newest element of each region in each counter. A region that has returned on
-   * older disks can have two, which continue from a common start. Their sum would count that start
-   * twice.
+   * Keeps only the newest element of each region in each counter. Such an element is the total of
+   * all that its region has added. A region that has returned on older disks can have two, which
+   * continue from a common start. Their sum would count that start twice. The elements of a field
+   * are sorted by stamp, so a descending walk meets the newest first.
    */
   private static List<Element> withoutEarlierTotals(NavigableSet<Element> elements) {
     Set<Map.Entry<Field, Origin>> totals = new HashSet<>();
@@ -186,7 +187,11 @@ public final class Elements {
     return List.copyOf(losses.values());
   }
 
-  /** The stamp that hides each hidden value. A value that equals the visible one is not lost. */
+  /**
+   * The stamp that hides each hidden value. A value that equals the visible one is not lost.
+   * Elements are sorted by field and then by stamp, so a descending walk meets each field's visible
+   * element first.
+   */
   private SortedMap<Element, Stamp> hidden() {
     SortedMap<Element, Stamp> hidden = new TreeMap<>();
     Element visible = null;

@@ -104,8 +104,9 @@ record GroupFiles(Path directory, GroupId id) {
     Path members = former.log().resolve(MEMBERS);
     if (Files.exists(members)) {
       LogEntryProto named = LogEntryProto.parseFrom(Files.readAllBytes(members));
-      // Take over the stored members only if they date from the end or earlier. Members with the
-      // term MOVED really belong to a later index.
+      // Take over the stored members only if they date from the end or earlier. The term MOVED
+      // marks members that are stored under an earlier index than the one at which the leader named
+      // them, so they may be from after the end, whatever their index says.
       if (named.getIndex() <= end.index() && named.getTerm() != MembersGuard.MOVED) {
         Files.copy(members, log().resolve(MEMBERS));
       }
@@ -182,8 +183,9 @@ record GroupFiles(Path directory, GroupId id) {
       }
     }
     // A log that ends before the state is deleted at the start, so the given members are safe. A
-    // log that reaches the state stays, and could name other members at a later index. Then the
-    // given members are taken only if they are not later than the state.
+    // log that reaches the state stays, and could name other members at a later index. In that case
+    // the given members are taken only if their index is not later than the state's. Empty members
+    // come from a release that sends none.
     if (members.length > 0
         && (OfflineLog.end(log()).index() < state.index()
             || LogEntryProto.parseFrom(members).getIndex() <= state.index())) {
@@ -196,6 +198,7 @@ record GroupFiles(Path directory, GroupId id) {
   void repair(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
     checkLogExists(state.highestDurable());
     LogRepair repair = new LogRepair(log());
+    // A log that begins after the state can be repaired only with a state from another member.
     if (repair.isSoleMember(founders)) {
       checkNoGap(state.durableUpTo()); // No other member can send the state.
     }
@@ -221,6 +224,10 @@ record GroupFiles(Path directory, GroupId id) {
             .formatted(log()));
   }
 
+  /**
+   * Refuses a state without a log. Only a member that has never stored an entry may have a missing
+   * or empty directory.
+   */
   private void checkLogExists(LogPosition durable) throws IOException {
     if (durable.equals(LogPosition.START)) {
       return;
@@ -324,10 +331,17 @@ record GroupFiles(Path directory, GroupId id) {
     sync(root());
   }
 
+  /**
+   * Notes the last entry that the member may have acknowledged, before its log is deleted. The note
+   * of an earlier deletion stays if it is later, because the member may have left again before it
+   * got those entries back.
+   */
   private void noteDeletedEntries() throws IOException {
     LogPosition end = OfflineLog.end(log());
     // After a cut or an installed state, the log no longer shows how far the member has
-    // acknowledged entries. Then only its term gives a limit.
+    // acknowledged entries. Then only its term gives a limit. An installed state can leave an empty
+    // log. A cut stops counting once the log has an entry of a later term than the cut, because
+    // that term's leader had all committed entries.
     boolean isEndHidden =
         end.equals(LogPosition.START)
             || CutNote.read(log()).filter(note -> !note.isOvercomeBy(end)).isPresent();

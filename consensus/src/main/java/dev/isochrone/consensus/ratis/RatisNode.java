@@ -84,7 +84,15 @@ public final class RatisNode implements AutoCloseable {
    * while the group is starting.
    */
   private final GroupGate gate;
+  /**
+   * Restricts the votes of a member whose damaged log was shortened ("cut"), and which may
+   * therefore lack entries that it has acknowledged. This is unrelated to the cut of a failover.
+   */
   private final CutLogGuard cutLogs = new CutLogGuard();
+  /**
+   * Lets a member vote that was away while its group began or changed. Raft allows these votes, but
+   * Ratis withholds them.
+   */
   private final VoteGuard votes = new VoteGuard();
   private final ExecutorService callExecutor;
   private final Optional<RaftTls> tls;
@@ -115,7 +123,9 @@ public final class RatisNode implements AutoCloseable {
         new EarlyElections(config.groups().electionTimeoutMin(), callExecutor);
     this.tls = config.tls().map(RaftTls::new);
     // The order matters: the last guard sees a request first. So the guards before the gate in this
-    // list run under the gate's lock of the group.
+    // list run under the gate's lock of the group, which every guard that uses the group's log
+    // needs. And `votes` must come before `cutLogs`, so that it never grants a vote that `cutLogs`
+    // would refuse.
     List<ServerInterceptor> guards =
         List.of(
             new MembersGuard(divisions),
@@ -271,8 +281,11 @@ public final class RatisNode implements AutoCloseable {
     }
     try {
       cutLogs.add(id, files(id).log(), state);
+      // A member is rejoining if it has left the group, and has not received its deleted entries
+      // again.
       group.ratisStateMachine().setRejoining(files(id).isRejoining());
       add(raftId, files(id), members);
+      // Ratis' own signal to the apply thread gets lost if it comes just before that thread waits.
       ApplySignal.replace(group.division(), new LastingSignal(id, Duration.ofSeconds(1)));
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
@@ -392,12 +405,16 @@ public final class RatisNode implements AutoCloseable {
    */
   private synchronized void add(RaftGroupId id, GroupFiles files, List<Member> founders)
       throws IOException {
+    // Ratis has stored the founders of the last start. It would refuse a start with other founders,
+    // and would use the stored ones for a start without any.
     files.forgetFounders();
-    // A member that has once left takes its members only from its log. The founders could form a
-    // majority without the present members.
+    // A member that has once left takes its members only from its log. The group has changed since
+    // its founding, so the founders could form a majority without the present members.
     List<Member> members = files.hasLeft() ? List.of() : founders;
     RaftGroup group = RaftGroup.valueOf(id, members.stream().map(RatisNode::peer).toList());
     RatisSettings.segmentSize(server.getProperties(), segmentSizes.assign(id));
+    // A leader's request during the start would make that start fail for good, so the gate rejects
+    // such requests until the start has ended.
     gate.close(id);
     try {
       // Don't ask Ratis to format the directory. It formats an empty one by itself, and must never

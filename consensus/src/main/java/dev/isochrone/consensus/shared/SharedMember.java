@@ -99,8 +99,10 @@ final class SharedMember<P extends Proposal> implements Group<P> {
 
   /**
    * How far this member lets the log be purged; empty if it sets no limit. The limit is its
-   * checkpoint. For an unborn fork it is the first skipped entry: such a fork has missed its birth,
-   * and needs the entries after the state that it is going to fetch.
+   * checkpoint. An unborn fork has none, and sets no limit while it just waits for its birth. If an
+   * entry has had a section for it, it has missed its birth, and must fetch a state from another
+   * server. The limit is then that first skipped entry, because the fork needs the entries after
+   * the fetched state.
    */
   Optional<LogPosition> purgeableUpTo() {
     return isUnborn ? firstSkipped : Optional.of(state.checkpointedUpTo());
@@ -134,9 +136,10 @@ final class SharedMember<P extends Proposal> implements Group<P> {
   }
 
   /**
-   * Sets whether this member is about to leave the log, and so stops serving. The leader must stop
-   * before the followers learn of the leaving, because they may elect the leader of the next log
-   * while the present leader still applies.
+   * Sets whether this member is about to leave the log, and so stops serving. The leader calls it
+   * when it proposes the leaving, and does not wait until it has applied that entry. Followers may
+   * apply the entry first, and elect a leader in the next log. If the present leader still served
+   * then, the member would have two leaders.
    */
   void setLeaving(boolean leaving) {
     isLeaving = leaving;
@@ -208,7 +211,10 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     return transfer.fetch(from);
   }
 
-  /** Replaces the state, unless an earlier install brought it further than the log. */
+  /**
+   * Replaces the state, unless this member has already reached the source's position, because an
+   * earlier install brought it further than the log. An unborn fork is born by an install.
+   */
   void install(StateSource source) throws IOException {
     if (source.position().isAfter(applied)) {
       state.install(source);

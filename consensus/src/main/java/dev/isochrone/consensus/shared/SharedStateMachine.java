@@ -96,7 +96,8 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
 
   /**
    * Applies an entry with which state machines leave a log. Their next log has a copy of this entry
-   * too. They don't leave there, because the entry names another log, and only note its position.
+   * too. There the entry names another log than the one that applies it, so they don't leave again,
+   * and only note the entry's position.
    */
   private void leave(LogPosition position, SharedEntryCodec.Leaving leaving) {
     NavigableSet<Integer> numbers = new TreeSet<>(leaving.numbers());
@@ -109,6 +110,12 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     numbers.forEach(number -> Objects.requireNonNull(members.get(number)).endLog(position));
   }
 
+  /**
+   * Applies one section. If this server has proposed the entry, {@code proposal} passes the section
+   * on, so that the member also gets its own proposal.
+   *
+   * @param index the section's place in the entry
+   */
   private void apply(
       LogPosition position,
       SharedEntryCodec.Section section,
@@ -130,8 +137,8 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   }
 
   /**
-   * Reports a skipped section to an arbitrary state machine, because the one that it belongs to may
-   * have left.
+   * Reports a skipped section to an arbitrary state machine of this log, because the one that it
+   * belongs to may have left.
    */
   private void skip(SharedEntryCodec.Section section) {
     all().stream().findFirst().ifPresent(member -> member.state().onSkipped(section.bytes()));

@@ -200,6 +200,7 @@ public final class RegionInbox {
         if (due.isPresent()) {
           advances.add(due.get().advance());
           onAnswers.add(due.get().onAnswer().andThen(any -> onChange(link)));
+          // An advance names each partition that has had rows in the changes that it covers.
           named += due.get().advance().after().size();
         }
       }
@@ -220,6 +221,7 @@ public final class RegionInbox {
           Collections.nCopies(advances.size(), INTERNAL_ERROR),
           answers -> {
             isAdvancing = false;
+            // Each of these calls onChange, and so leads to the next send.
             IntStream.range(0, advances.size())
                 .forEach(i -> onAnswers.get(i).accept(answers.get(i)));
           });

@@ -175,6 +175,10 @@ final class DeliveryWire {
     return Outcome.done(answer.build());
   }
 
+  /**
+   * Reads the result of one advance. It sums up several partitions: "least" is the progress that
+   * all of them have made, and "greatest" that of the partition which is furthest ahead.
+   */
   static Outcome<Inbox.Applied> readResult(AdvanceAnswer.Result result) {
     return result.hasRefused()
         ? Outcome.refused(RefusalWire.fromProto(result.getRefused()))

@@ -44,8 +44,9 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
 
   /**
    * Refuses a request that is older than the last move of one of these scopes, so that a late
-   * repetition never undoes a newer move. An epoch below {@code HomeVersions.FIRST} stands for no
-   * move.
+   * repetition never undoes a newer move. The request names the home version that its caller has
+   * seen, and a scope's epoch is the home version of its last move. An epoch below {@code
+   * HomeVersions.FIRST} stands for no move.
    */
   static Optional<Refusal> checkUnmoved(HomeRequest request, List<MovedScope> scopes) {
     return scopes.stream()
@@ -72,9 +73,12 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
 
   /**
    * Checks an orderly move, whose new home waits for the last writes of all former homes. The new
-   * home must be in the rows' residency domain, and keep its copies in the same regions as the
-   * present home. No region whose last writes it would need may be failed over. A former home is
-   * such a region ("forced") if its open failover happened when it lost the rows, or later.
+   * home must be in the rows' residency domain, which is that of their present home, and keep its
+   * copies in the same regions as the present home.
+   *
+   * <p>No region whose last writes the new home would need may be failed over. That is the present
+   * home, and any former home that is "forced": its open failover happened when it lost the rows,
+   * or later. A former home that was failed over before it lost the rows does not count.
    */
   Optional<Refusal> checkMove(Operation operation, TableSpec table, MovedScope present, Region to) {
     Optional<Refusal> refusal =
@@ -151,6 +155,8 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
   /**
    * Refuses an heir that any former home of the rows has <b>barred</b>: DDL went on while the heir
    * was away, so it may lack what that DDL wrote.
+   *
+   * @param inherited the rows as the failover would leave them, so {@code home()} is their heir
    */
   Optional<Refusal> checkNotBarred(Region failed, List<MovedScope> inherited) {
     for (MovedScope rows : inherited) {

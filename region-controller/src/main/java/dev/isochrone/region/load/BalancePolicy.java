@@ -149,6 +149,8 @@ public final class BalancePolicy {
       return new Decision(Optional.empty(), notes);
     }
     Proposal best = proposals.get(0);
+    // The plan keeps its start time only if its step, the layout and the leaders are the same as in
+    // the last round. Otherwise the waiting time starts again.
     Plan next =
         plan.filter(it ->
                 it.step().equals(best.step())
@@ -205,7 +207,12 @@ public final class BalancePolicy {
     return proposals;
   }
 
-  /** The worthwhile transfers, the best first. */
+  /**
+   * The worthwhile transfers, the best first. Only the busiest node gives a log away, and only if
+   * it serves the configured minimum of requests, and more than {@code BUSY} times the average. A
+   * transfer's <b>peak</b> is the higher load of the two nodes afterwards. The lower the peak, the
+   * better the transfer.
+   */
   private List<Transfer> transfers(RegionLoad load) {
     NodeId busiest =
         load.nodes().keySet().stream().max(Comparator.comparingDouble(load::ofNode)).orElseThrow();
@@ -233,9 +240,11 @@ public final class BalancePolicy {
   }
 
   /**
-   * All ways in which a node can hand a log to another of its replicas. A receiver without room
-   * gives its quietest log in exchange. Loads are rounded to a tenth of the busy node's load for
-   * that, so that the same log is offered in every round if several are about equally quiet.
+   * All ways in which a node can hand a log to another of its replicas. A receiver has room if one
+   * more log keeps it within its even share. A receiver without room gives its quietest log in
+   * exchange, of those that the busy node has a replica of. Loads are rounded to a tenth of the
+   * busy node's load for that, so that the same log is offered in every round if several are about
+   * equally quiet.
    */
   private static List<Transfer> possibleTransfers(
       RegionLoad load, NodeId from, Map<Integer, Double> byLog) {
@@ -283,6 +292,8 @@ public final class BalancePolicy {
     double moved = 0;
     for (PartitionEntry partition : load.layout().sharing(log)) {
       double requests = RegionLoad.sum(load.ofPartition(partition.id()));
+      // A partition goes to the new log if that brings the moved load closer to half of all, that
+      // is, if moved + requests / 2 < all / 2. The partition that names the log stays.
       if (partition.isForked() && partition.id() != log && 2 * moved + requests < all) {
         leaving.add(partition.id());
         moved += requests;
@@ -294,7 +305,11 @@ public final class BalancePolicy {
             new Proposal(new Divide(log, leaving), config.after(), share("log " + log, all, load)));
   }
 
-  /** The worthwhile splits, the busiest first. Adds a note for each that would not help. */
+  /**
+   * The worthwhile splits, the busiest first. A partition is a candidate if it serves the
+   * configured minimum of requests, and either serves more than twice the average of the others, or
+   * its log needs a further leader. Adds a note for each candidate whose split would not help.
+   */
   private List<Proposal> splits(SizePolicy sizes, List<String> notes) {
     RegionLoad load = sizes.load();
     List<PartitionEntry> partitions = load.layout().partitions();
@@ -303,6 +318,7 @@ public final class BalancePolicy {
     for (PartitionEntry partition : partitions) {
       List<PartitionLoad> parts = load.ofPartition(partition.id());
       double requests = RegionLoad.sum(parts);
+      // The log needs a further leader, but has no partitions that a division could give away.
       // After the split, a division lets an idle node lead the child.
       boolean lacksLeaders =
           lacksLeaders(sizes, partition.log()) && division(sizes, partition.log()).isEmpty();
@@ -328,7 +344,10 @@ public final class BalancePolicy {
 
   /**
    * Whether a split would leave each half of the slots a quarter of the load or more. It judges by
-   * the report of the node that served most of the partition's requests.
+   * the report of the node that served most of the partition's requests. The report's quartiles are
+   * the slots at which the load, summed up in the order of slots, reaches a quarter and three
+   * quarters. So the lower one must lie in the first half of the slots, and the upper one in the
+   * second.
    *
    * @param parts the partition's load, as each node has reported it
    */

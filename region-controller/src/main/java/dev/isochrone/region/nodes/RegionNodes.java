@@ -146,6 +146,8 @@ public final class RegionNodes {
                   + " with a later release, on the same data directory"));
     }
     NodeId name = introduction.node().entry().id();
+    // Register refuses with WRONG_CLUSTER if the name belongs to another disk. A disk that never
+    // had a log may then register under another name.
     return directory
         .propose(new LayoutCommand.Register(introduction.node()))
         .thenCompose(outcome ->
@@ -200,6 +202,11 @@ public final class RegionNodes {
                         Refusal.later(RefusalCode.NOT_READY, other.message(), RETRY_DELAY))));
   }
 
+  /**
+   * Answers a node that is registered. It is refused all the same if its logs end before the
+   * positions that it has reported earlier, because its disk is then an older copy. The reports
+   * that are not recorded yet count too.
+   */
   private Outcome<Registration> toRegistration(
       RegionDirectoryState state, NodeId node, Optional<SortedMap<Integer, LogPosition>> logs) {
     presence.hear(List.of(node));
@@ -238,8 +245,10 @@ public final class RegionNodes {
   }
 
   /**
-   * Whether controllers of the region may write what the first release can't read. Recorded reports
-   * prove it even if this controller does not know the global directory yet.
+   * Whether controllers of the region may write what the first release can't read. They may if the
+   * format level allows it. They also may if the region directory has recorded reports of logs:
+   * these are recorded only at such a level, and so prove it even if this controller does not know
+   * the global directory yet.
    */
   private boolean mayUseNewFormats() {
     return FormatFeature.NODE_CHANGES.isOn(controlPlane.global().formatLevel())
@@ -342,7 +351,8 @@ public final class RegionNodes {
 
   /**
    * Wraps a command that may begin a split or merge, so that it uses the best method which the
-   * format level allows. Apply does not know the format level, so the command must say it.
+   * format level allows: a fork for a split, or else copying the rows before their slots change
+   * hands. Apply does not know the format level, so the command must say it.
    */
   private RegionDirectoryCommand forFormatLevel(RegionDirectoryCommand command) {
     if (command instanceof LayoutCommand.SplitPartition split && canFork()) {
@@ -378,6 +388,8 @@ public final class RegionNodes {
    */
   public CompletableFuture<Outcome<PartitionSplit>> split(
       ClusterId cluster, LayoutCommand.SplitPartition command, boolean isDryRun) {
+    // A fork begins in its parent's log, so only other splits need room for a further log in the
+    // nodes' heaps.
     Optional<Refusal> refusal =
         controlPlane
             .checkCluster(cluster)

@@ -141,13 +141,21 @@ public record GlobalRestore(
     return state.version();
   }
 
+  /**
+   * The command that gives the copy to the empty first group, for a format level without
+   * generations. This controller is then the group's only member. The copy forgets this
+   * controller's former disk, so that the new disk can register.
+   */
   @Override
   public GlobalDirectoryCommand restoreInPlace(GlobalDirectoryState copy) {
     return new GlobalDirectoryCommand.Restore(copy.without(config.controller()));
   }
 
   /**
-   * Checks only the nodes that have answered. The controllers that answer have this release, and
+   * Refuses the restore if a node runs a release that can't read the restored directory. A restore
+   * raises the format level, and so ends an upgrade that was not finalized.
+   *
+   * <p>Checks only the nodes that have answered. The controllers that answer have this release, and
    * the operator has given up the others.
    */
   @Override
@@ -171,12 +179,13 @@ public record GlobalRestore(
   }
 
   /**
-   * The command that restores the copy. If no controller remembered a lost disk, the new disk has
-   * got the lost one's name. The copy must then forget the lost disk, or it would refuse the new
-   * one.
+   * The command that restores the copy. A controller may have replaced a lost disk meanwhile. If no
+   * controller remembered the lost disk, the new disk has got the lost one's name. The copy still
+   * has the lost disk under that name, and must forget it, or it would refuse the new one.
    *
-   * <p>Such a disk is recognized in its controller's report: it was accepted, belongs to no cluster
-   * yet, and is another instance than the copy has under that name.
+   * <p>Such a disk is recognized in its controller's report: it was accepted (its role is not
+   * {@code WAITING}), belongs to no cluster yet, and is another instance than the copy has under
+   * that name.
    */
   @Override
   public GlobalDirectoryCommand restore(GlobalDirectoryState copy, Survey survey) {

@@ -206,9 +206,10 @@ public record Manifest(
   }
 
   /**
-   * Whether a prune keeps a branch. A branch is useless once the chain that it continues is pruned.
-   * That can happen even if the branch has moments from the floor on, because a branch can begin
-   * before the floor if its table's chain has gone on for a moment.
+   * Whether a prune keeps a branch. A branch has no base: it continues the chain of its table that
+   * has the branch's first moment. So it is useless once that chain is pruned. That can happen even
+   * if the branch has moments from the floor on, because a branch can begin before the floor if its
+   * table's chain has gone on for a moment. Otherwise a branch is kept by the same rule as a chain.
    */
   private static boolean isNeeded(
       Map<Integer, SavedTable> kept, Branch branch, HlcTimestamp floor) {
@@ -221,7 +222,8 @@ public record Manifest(
   /**
    * Repeats in this manifest a prune that another process has made of an earlier manifest of the
    * same writer. Besides raising the floor, it drops the branches that {@code pruned} has lost,
-   * because a prune by release 0.4.0 removes all branches.
+   * because a prune by release 0.4.0 removes all branches. A branch whose id is above the last id
+   * of {@code pruned} has begun since, and stays.
    */
   public Manifest prunedLike(Manifest pruned) {
     Set<Integer> kept = pruned.chains().map(Chain::id).collect(Collectors.toSet());

@@ -68,6 +68,8 @@ record OlderRows(
             .findFirst()
             .orElse(HlcTimestamp.MAX);
     Directory directory = waiting.archive().readCatalog(waiting.manifest(), next).directory();
+    // globalTables is found by hadAwayHome, which needs an instance. So there is a preliminary one
+    // without global tables.
     var byHome = new OlderRows(moment, away, directory, Set.of());
     var older =
         new OlderRows(
@@ -134,7 +136,11 @@ record OlderRows(
     return away.isEmpty();
   }
 
-  /** Whether the restore leaves out a version of a row with this time. */
+  /**
+   * Whether the restore leaves out a version of a row with this time. It does if the version is
+   * later than {@code moment}, and the row is in one of the {@code globalTables} or had an away
+   * home.
+   */
   boolean hides(TableSpec table, Key key, HlcTimestamp time) {
     return !isEmpty()
         && time.isAfter(moment)
@@ -160,7 +166,8 @@ record OlderRows(
 
   /**
    * Whether a row's home is an away region. The directory may be from after the failover, so a home
-   * also counts if it has inherited the row from such a region.
+   * also counts if it has inherited the row from such a region. A failover whose cut had ended by
+   * {@code moment} does not count, because the row already had its new home then.
    */
   private boolean wasAway(Home home) {
     return away.contains(home.region())

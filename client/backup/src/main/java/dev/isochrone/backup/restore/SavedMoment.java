@@ -104,6 +104,10 @@ final class SavedMoment {
     }
   }
 
+  /**
+   * The table that a name means at the moment. If that table was dropped just before the moment,
+   * this adds it to {@code tables}, together with the tables that were dropped with it.
+   */
   private TableSpec resolve(TableName name) {
     for (Backup backup : backups) {
       SavedTable table = TableNames.meaningsOf(name, backup).get(moment);
@@ -147,6 +151,8 @@ final class SavedMoment {
     List<Selection.Part> parts = new ArrayList<>();
     for (TableSpec table : Maps.filterKeys(tables, id -> copies.containsKey(id)).values()) {
       TableName name = copies.getOrDefault(table.id(), table.name());
+      // The saved table may itself be a copy, whose definition still has the original's name.
+      // Restored under that name, it would count as the original.
       if (schema
           .object(table.name())
           .filter(copy -> copy.definition().storedName().equals(name))
@@ -160,6 +166,8 @@ final class SavedMoment {
     List<TableSpec> needed = new Targets(schema, named, cluster, marks).withNeeds();
     Set<TableName> names = needed.stream().map(TableSpec::name).collect(Collectors.toSet());
     for (TableSpec table : needed) {
+      // The visible name of an index or an owned sequence is its owner's name. If the owner is not
+      // among the needed tables, the cluster has it already.
       if (!order.isWhole() && !names.contains(table.visibleName())) {
         throw new BackupException(
             "%s belongs to %s, which is live; restore both, or a copy with --as"
@@ -173,6 +181,11 @@ final class SavedMoment {
     return new Selection(schema, named, parts);
   }
 
+  /**
+   * The parts of a table: one from each backup that has saved it. If no backup has, an object
+   * without rows, such as a view, still gets a part. A table with rows is then left out of a whole
+   * order, and fails any other order.
+   */
   private List<Selection.Part> partsOf(TableSpec table, TableName name)
       throws BackupException, HoleException {
     List<Selection.Part> parts = new ArrayList<>();
@@ -194,14 +207,19 @@ final class SavedMoment {
   }
 
   /**
-   * Finds the chain with a table's rows as of the moment.
+   * Finds the chain with a table's rows as of the moment. A table that was just dropped is restored
+   * as of its own last moment, which can be earlier. Its chain must then have ended, or reach the
+   * ordered moment too; a chain that has not ended still follows the table's feed.
    *
    * @param then the table's definition at the moment
    * @param name the name of the restored table
+   * @throws HoleException if there is no such chain, or the backup can't restore that last moment.
+   * The hole always includes the ordered moment, so a caller that tries again outside the hole
+   * makes progress
    */
   private Selection.Part partOf(Backup backup, SavedTable saved, TableSpec then, TableName name)
       throws HoleException {
-    // A table that was just dropped is restored as of its own last moment.
+    // A table's `until` is the first moment without it; MAX if it still exists.
     HlcTimestamp last = moment.min(new HlcTimestamp(saved.until().packed() - 1));
     Optional<Chain> chain =
         saved.hasRows()
@@ -235,6 +253,10 @@ final class SavedMoment {
     return backups.stream().anyMatch(backup -> find(backup, table).isPresent());
   }
 
+  /**
+   * The table as this backup has saved it, if it was in use and in this backup at the moment, or
+   * was just dropped.
+   */
   private Optional<SavedTable> find(Backup backup, TableSpec table) {
     return Optional.ofNullable(backup.manifest().tables().get(table.id()))
         .filter(saved ->

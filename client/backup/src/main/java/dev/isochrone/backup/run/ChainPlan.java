@@ -84,6 +84,11 @@ final class ChainPlan {
     return manifest.with(tables, catalog.at().max(manifest.readAt()), lastId);
   }
 
+  /**
+   * Whether the backup saves a table. It always saves the table of erasures. Any other must be a
+   * user's table with rows in this backup's residency domain, which a backup can follow: it has
+   * history, unless it is multi-master, and some region has all its rows of a domain.
+   */
   private boolean isWanted(TableSpec table) {
     return table.name().equals(BackupTables.ERASURES)
         || (BackupTables.isOfUsers(table)
@@ -98,6 +103,10 @@ final class ChainPlan {
     }
   }
 
+  /**
+   * Plans the chains of one table. If the cluster has purged it, or it is no longer wanted, its
+   * chains end at once, and an unfinished base is dropped.
+   */
   private SavedTable update(SavedTable table) {
     Optional<TableSpec> found =
         catalog.directory().table(table.spec().id()).filter(it -> isWanted(it.undropped()));
@@ -119,8 +128,12 @@ final class ChainPlan {
   }
 
   /**
-   * When a table that is dropped, replaced or no longer wanted ends for the backup. Nodes take
-   * writes until they hear of a drop, so that is no earlier than just after its last saved change.
+   * When a table that is dropped, replaced or no longer wanted ends for the backup. An end from an
+   * earlier plan stays, unless the table has been undropped since. Otherwise it is the time of the
+   * drop or replacement, or the catalog's time if the table is still in use.
+   *
+   * <p>Nodes take writes until they hear of a drop, so the result is no earlier than just after the
+   * table's last saved change.
    */
   private HlcTimestamp endOf(SavedTable table) {
     int id = table.spec().id();
@@ -132,9 +145,10 @@ final class ChainPlan {
   }
 
   /**
-   * Plans the chains of a table that is dropped, but that the cluster still keeps. A chain ends
-   * once it has passed the drop by a margin, or is broken. The table gets a new base only if it has
-   * arrived since the last plan, and no chain follows or copies it.
+   * Plans the chains of a table that is dropped, but that the cluster still keeps. A chain is over,
+   * and ends, once it has passed the drop by a margin, or is broken. An unfinished base is given up
+   * if it is over, or if another chain still follows the table. The table gets a new base only if
+   * it has arrived since the last plan, and no chain follows or copies it.
    */
   private SavedTable finishChains(SavedTable table) {
     long endMillis = table.until().millis() + SavedTable.DROP_MARGIN.toMillis();
@@ -155,7 +169,9 @@ final class ChainPlan {
 
   /**
    * The moment at which a table's next base would leave no hole: where its newest chain stands, or
-   * when the table arrived. MIN for a table without chains that is older than the backup.
+   * when the table arrived. If that chain has ended, and the table has arrived again since, as by
+   * an undrop, it is the later of the two. MIN for a table without chains that is older than the
+   * backup.
    */
   private HlcTimestamp nextStart(SavedTable table) {
     Optional<Chain> newest = table.lastWithBase();
@@ -191,9 +207,12 @@ final class ChainPlan {
     // The next chain continues without a hole if history still has that moment.
     HlcTimestamp start = nextStart(next);
     // After a break, that moment is gone, and the new base is as of now. A multi-master table gets
-    // one more try, because its copy in another region may still have the moment.
+    // one more try, because its copy in another region may still have the moment. It has had that
+    // try if a base was under way at the break.
     boolean isGone =
         isBroken && (table.spec().placement().locality().isHomed() || table.isCopying());
+    // The base is also as of now if the table has no feed, if its newest chain had none, or if the
+    // table is older than the backup and has no chain yet.
     boolean isNow =
         isGone
             || !table.hasFeed()
@@ -202,7 +221,11 @@ final class ChainPlan {
     return next.plus(Chain.startingAt(++lastId, isNow ? catalog.at() : start));
   }
 
-  /** A chain ends once its successor has a base, or its history is gone. */
+  /**
+   * A chain ends once its successor has a base, or its history is gone. A chain with a feed ends
+   * where it stands. A scan without a feed stands for all moments until the base of the newest
+   * chain.
+   */
   private Chain endIfOver(SavedTable table, Chain chain) {
     if (chain.stage() != Chain.Stage.FOLLOWING) {
       return chain;

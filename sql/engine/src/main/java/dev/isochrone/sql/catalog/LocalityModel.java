@@ -61,6 +61,8 @@ final class LocalityModel {
   /** Asks the nodes for their statements. */
   LocalityModel(Visible visible) {
     this.visible = visible;
+    // The advice covers the tables that have a locality, and the transactional tables with one
+    // home.
     tables =
         Maps.uniqueIndex(
             visible.relations(Table.class).stream()
@@ -82,6 +84,7 @@ final class LocalityModel {
             .writes()
             .forEach(write -> writes.merge(write.table(), each.calls(), Long::sum)));
     List<Table> spread = tables().stream().filter(this::canSpread).toList();
+    // The predicate tells whether the application writes a table, beyond filling it once.
     guess =
         new LocalityGuess(
             spread,
@@ -96,6 +99,7 @@ final class LocalityModel {
       return 0;
     }
     Table table = tables.get((int) new ObjectNames(visible).oidOf(Types.REGCLASS.oid(), name));
+    // The tenants' table needs homes of its own, so it can be neither global nor follow a parent.
     if (table == null
         || !canSpread(table)
         || table.isGlobal()
@@ -170,6 +174,7 @@ final class LocalityModel {
    */
   Workload workload(boolean mayChangeSchema) {
     Map<Workload.Calls, Long> counts = new LinkedHashMap<>();
+    // With the count set to 0, equal calls have equal keys.
     statements.stream()
         .flatMap(LocalityModel::callsOf)
         .forEach(each -> counts.merge(each.withCount(0), each.count(), Long::sum));
@@ -185,6 +190,12 @@ final class LocalityModel {
         tenants);
   }
 
+  /**
+   * Describes a table for the search: the choice to start from, the choices that are open to it,
+   * its foreign keys, and its unique indexes.
+   *
+   * @param missing the choices that follow foreign keys which the table lacks
+   */
   private TableFacts factsOf(Table table, Collection<Choice> missing, boolean mayChangeSchema) {
     Optional<Choice> fixed = fixedChoice(table);
     Set<Choice> options =
@@ -229,12 +240,15 @@ final class LocalityModel {
     } else if (locality.isGlobal()) {
       return Optional.of(Choice.GLOBAL);
     }
+    // The table has homes by row. It follows its parent if a foreign key ties the homes, and the
+    // advice covers that parent.
     return Reference.ofHomes(visible.schema(), table)
         .filter(key -> tables.containsKey(key.parent().oid()))
         .map(LocalityGuess::follow)
         .or(() -> Optional.of(new Choice(Choice.Kind.BY_ROW, locality.column(), 0)));
   }
 
+  /** The table's foreign keys to other tables that the advice covers. */
   private Stream<Reference> keysOf(Table table) {
     return visible.schema().referencesFrom(table).stream()
         .filter(key -> tables.containsKey(key.parent().oid()) && key.parent().oid() != table.oid());
@@ -242,7 +256,10 @@ final class LocalityModel {
 
   /**
    * Classifies the first column of a unique index, which decides the arbiter of a value: an id that
-   * the database makes, an id that the statement gives, or any other value.
+   * the database makes, an id that the statement gives, or any other value. An id is a plain column
+   * with an integer or a UUID. It counts as made by the database if it is an identity column, if
+   * its default calls a function, or if it is a primary key of UUIDs that the table's locality
+   * trusts to be unique.
    */
   private static Start startOf(Index index) {
     Index.KeyPart first = index.keys().get(0);

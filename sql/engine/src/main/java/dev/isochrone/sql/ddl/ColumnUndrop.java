@@ -80,7 +80,9 @@ public final class ColumnUndrop {
                 .orElseThrow(() -> notKept(table, column.name()))
             : dropped.at();
     this.past = PastRows.of(backfill.store(), table, moment);
-    // That transaction may have added the field itself, or removed it by a further rewrite.
+    // The values must be in the stored table in which the column was dropped, or in its
+    // replacement, and that table must have the field. It may lack it because the dropping
+    // transaction has added the field itself, or has removed it by a further rewrite.
     if (!(isInReplacement || past.source().id() == dropped.tableId())
         || !past.hasField(column.field())) {
       throw notKept(table, column.name());
@@ -104,6 +106,7 @@ public final class ColumnUndrop {
     }
     TableSpec spec = table.spec();
     boolean isReplaced = context.workspace().hasAllRows(spec);
+    // The moment is never before the stored table was loaded.
     HlcTimestamp now =
         (isReplaced
                 ? store.now()
@@ -192,8 +195,9 @@ public final class ColumnUndrop {
             column.name(),
             dropped.column().type(),
             field -> Layouts.isFieldUsed(table, field));
-    // The old field is of no use if a rewrite has removed it, or if an earlier successor may have
-    // put other values into it.
+    // The successor takes over the old field only if the table has not been rewritten since the
+    // drop, which removes the field; if there was no earlier successor, which may have put other
+    // values into it; and if no present column uses that field.
     boolean keepsField =
         table.spec().id() == dropped.tableId()
             && dropped.successor() == 0
@@ -281,7 +285,9 @@ public final class ColumnUndrop {
     RowCodec codec = droppedIn(table).codec(past.source());
     Defaults defaults = new Defaults(backfill.library(), context);
     TableReader reader = new TableReader(context.transaction(), context);
-    // A row may have moved since the scan. The locks keep it out of the homes that were searched.
+    // A row may have moved since the scan, so it is searched in all homes. Each search locks the
+    // key in that home, even if it finds nothing, so the row can't move into a home that was
+    // already searched. Two keys may lead to the same row, which counts once.
     Set<Key> found = new HashSet<>();
     List<@Nullable Object[]> rows =
         HomeKeys.findInAnyHome(table, keys, some -> reader.get(table, some, Guard.LOCK)).stream()
@@ -315,15 +321,18 @@ public final class ColumnUndrop {
   }
 
   /**
-   * Whether a row may have lost its value: it shows null, or the value of rows without the field.
-   * An update since the drop may have stored that stand-in, so the presence of the field proves
-   * nothing.
+   * Whether a row may have lost its value: it shows null, or the column's {@code missing} value,
+   * which readers get for a row without the field. An update since the drop may have stored that
+   * stand-in, so the presence of the field proves nothing.
    */
   private boolean mayLackValue(@Nullable Object value) {
     return value == null || StoredValues.encode(value).equals(column.missing());
   }
 
-  /** A moment after all commits so far, even if this node's clock is behind. */
+  /**
+   * A moment after all commits so far, even if this node's clock is behind. It is that of a
+   * transaction's snapshot, which the start of a scan fixes.
+   */
   private static HlcTimestamp presentMoment(Store store, TableSpec table) {
     try (var transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {})) {
       var _ = transaction.table(table).scan(RowScan.ALL, Guard.NONE).hasNext();
@@ -366,6 +375,10 @@ public final class ColumnUndrop {
     return dropped.column().number() == column.number();
   }
 
+  /**
+   * The record of the dropped column in the table's present definition. Fails if it is gone, or if
+   * the table has been rewritten since the undrop began.
+   */
   private DroppedColumn droppedIn(Table table) {
     return table.object().definition().droppedColumns().stream()
         .filter(this::isWanted)

@@ -138,6 +138,12 @@ final class FragmentWriter {
             rowsMax));
   }
 
+  /**
+   * Writes the settings on which expressions depend, and then the chain and its outputs. The top
+   * node may be a <b>reduction</b>, such as an aggregate or a top N: each partition runs it on its
+   * own rows, and the partial results are combined afterwards. So an aggregate travels as its first
+   * phase, which gives states instead of results.
+   */
   private void fragment(Node top, List<ValueSlot> outputs) {
     Styles styles = run.environment().styles();
     if (styles.equals(Styles.DEFAULT)) {
@@ -219,7 +225,11 @@ final class FragmentWriter {
 
   /**
    * Writes the lookup of a join: as a local read if its rows are in the scanned row's partition,
-   * and else as a broadcast hash table.
+   * and else as a broadcast hash table, which the gateway fills and sends with the fragment.
+   *
+   * <p>No lookup can travel if the commit validates the transaction's reads. It would not know
+   * which rows the local reads have found, and for a hash table it would have to validate the whole
+   * table.
    */
   private void lookup(KeyLookup lookup) {
     Context context = run.context();
@@ -242,7 +252,9 @@ final class FragmentWriter {
       return;
     }
     Set<Region> homes = lookup.scan().homes(run);
-    // The hash table would read homes that the lookups, made by the gateway, might not ask.
+    // The hash table would read homes that the lookups, made by the gateway, might not ask. That is
+    // so if its scan can leave the homes that the query names, or if the table is read in several
+    // homes, of which the chain's own scan does not read all.
     if (lookup.hashLeavesHomes() || (homes.size() > 1 && !source.homes(run).containsAll(homes))) {
       throw new Unfit();
     }
@@ -263,6 +275,10 @@ final class FragmentWriter {
             Form.NOT.test(Form.IS_DISTINCT.test(home, new Scalar.Constant(home.type(), near)))));
   }
 
+  /**
+   * Writes the columns of a scan that are read, each with where a stored row has its value. So the
+   * partitions need not know the table's definition.
+   */
   private void columns(TableScan scan) {
     List<ValueSlot> wanted = scan.outputs().stream().filter(read::contains).toList();
     filled.addAll(scan.outputs());

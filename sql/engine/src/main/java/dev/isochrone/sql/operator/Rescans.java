@@ -173,10 +173,14 @@ final class Rescans {
     if (group == null) {
       return Optional.empty();
     }
+    // After an attempt that was given up, the next one waits until as many rows were rejected as
+    // that attempt was allowed to read. So each attempt may read at least twice as many.
     if (group.tables.isEmpty() && group.rejected >= group.triedRows) {
       group.triedRows = 2 * group.rejected;
       group.tables = build(group, by);
     }
+    // With `wider`, the input reads only a range, while the tables have the whole group. The input
+    // is then the better way as long as it has rejected fewer rows.
     if (group.tables.isEmpty()
         || (by.wider().isPresent() && group.rejectedFromTable > group.rejected)) {
       return Optional.empty();
@@ -257,6 +261,8 @@ final class Rescans {
    * tables must also fit the memory.
    */
   private List<Hashed> build(Group group, Hashing by) {
+    // The branches of an OR are preferred. The search by the other equalities, if there is one, is
+    // used if there are no branches, or if a key has failed before.
     List<Search> searches =
         by.whole().isPresent() && (hasFailed || by.branches().isEmpty())
             ? List.of(by.whole().get())
@@ -266,6 +272,8 @@ final class Rescans {
     List<Memory.Account> accounts = new ArrayList<>();
     List<RowIndex.Builder> tables = new ArrayList<>();
     while (tables.size() < searches.size()) {
+      // Memory has one account for each owner. So each further table names the account before it as
+      // its owner.
       Object owner = accounts.isEmpty() ? group : accounts.get(accounts.size() - 1);
       Memory.Account memory = run.memory().open(owner);
       accounts.add(memory);
@@ -311,7 +319,8 @@ final class Rescans {
   }
 
   /**
-   * Empty if the conditions have no equalities to hash by, or reading the input again is unsafe.
+   * Empty if the conditions have no equalities to hash by, or reading the input again is unsafe: a
+   * condition is volatile, or the input is not repeatable.
    */
   private Optional<Hashing> findHashing() {
     List<ValueSlot> own = input.outputs();
@@ -327,6 +336,9 @@ final class Rescans {
       return Optional.empty();
     }
     Optional<Node> wider = findWider();
+    // The values that choose the input's rows: those of a scan's index conditions, those that a
+    // Probe looks up, or else all outer slots. Fixed values, such as constants, are the same for
+    // all groups, and are left out below.
     List<Scalar> values =
         wider.orElse(input) instanceof TableScan scan
             ? scan.scalars()

@@ -82,7 +82,8 @@ final class IndexChoice {
   TableScan apply(TableScan scan, List<Scalar> conditions) {
     Table table = scan.table();
     Optional<ScanHomes> homes = homeValues(scan, conditions).map(ScanHomes.Named::new);
-    // With a locality, each index can be read in any homes.
+    // With a locality, each index can be read in any homes. Without one, only an index with the
+    // home column keeps a query in the homes that it names.
     boolean hasHomeInKey = homes.isPresent() && table.locality().isEmpty();
     List<IndexPath> useful = useful(scan, conditions);
     Optional<IndexPath> best = useful.stream().findFirst();
@@ -131,7 +132,10 @@ final class IndexChoice {
    * The path that needs no trial, if there is one. It prefers a prefix of the primary key with as
    * many selective equalities as the best path: that is cheaper than the same prefix of an index,
    * and local copies can read it. Otherwise it is the best path, unless that is a mere range, or
-   * only names a home.
+   * only names a home: its one equality is then that of the home column, so it reads all rows of
+   * that home.
+   *
+   * @param hasHomes whether the conditions name the homes, in a table without a locality
    */
   private static Optional<IndexPath> sure(
       IndexPath best, List<IndexPath> useful, boolean hasHomes) {
@@ -157,9 +161,10 @@ final class IndexChoice {
   }
 
   /**
-   * Whether a query that names its homes may try a path. An index without the home column could
-   * lead the query out of these homes. That is allowed only for a range, and only if the query
-   * would otherwise scan its homes.
+   * Whether a query that names its homes may try a path. An index that needs leading values ({@code
+   * prefixMin}) has the home column, and always may. An index without the home column could lead
+   * the query out of these homes. That is allowed only for a range, and only if the query would
+   * otherwise scan its homes, because all useful paths are mere ranges.
    */
   private static boolean suitsHomes(IndexPath path, List<IndexPath> useful) {
     return path.index().prefixMin() > 0
@@ -191,8 +196,9 @@ final class IndexChoice {
   }
 
   /**
-   * Whether a path leaves out any rows. A path without its whole partition key counts only if it is
-   * the same for all outer rows, and has a selective equality or a bound.
+   * Whether a path leaves out any rows. A spread path, which lacks a part of its partition key,
+   * counts only if it is the same for all outer rows, and has a selective equality or a bound. Any
+   * other path counts if it has an equality or a bound, or if its index is partial or inverted.
    */
   private static boolean narrows(IndexPath path) {
     return path.isSpread()
@@ -235,7 +241,11 @@ final class IndexChoice {
     return WORTH.compare(path, rival) >= (hasGaps ? 0 : 1);
   }
 
-  /** The equalities that probably exclude most rows, unlike those of nulls, booleans and homes. */
+  /**
+   * The equalities that probably exclude most rows, unlike those of nulls, booleans and homes. Only
+   * a spread path, in a table with a home column and no locality, has an equality left out for the
+   * home: its first one.
+   */
   static long selectiveEqualities(IndexPath path) {
     return path.equalities().stream()
         .skip(

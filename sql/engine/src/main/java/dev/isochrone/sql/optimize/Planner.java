@@ -158,6 +158,7 @@ public final class Planner {
     if (node instanceof Filter filter) {
       return filter(filter, conditions, isRepeated);
     } else if (node instanceof Join join) {
+      // An outer join becomes an inner one if a condition rejects its rows without a partner.
       return join.isOuter() && !rejectNulls(conditions, join.right().outputs())
           ? outerJoin(join, conditions, isRepeated)
           : innerJoin(join, conditions, isRepeated);
@@ -174,6 +175,9 @@ public final class Planner {
     } else if (node instanceof CatalogScan scan) {
       return leaf(CatalogLookups.apply(scan, conditions), conditions, isRepeated);
     }
+    // Any other node: narrow moves some conditions from `rest` to its inputs, and the others filter
+    // its result. A LIMIT, min or max may also get a second plan, which reads a few rows in the
+    // order of an index.
     List<Scalar> rest = new ArrayList<>(conditions);
     Node planned = Unnesting.aggregate(planInputs(narrow(node, rest)), context);
     if (planned instanceof Limit limit) {
@@ -201,7 +205,16 @@ public final class Planner {
   /**
    * Like {@link #scanWithoutBranches}, for a table with policies of row security. The policies are
    * tested before any condition that could reveal a hidden row, as {@code 1 / salary > 0} could by
-   * its error.
+   * its error. There are three cases:
+   * <ul>
+   * <li>The scan is not repeated, or its index depends on the outer row in a way that a {@code
+   * KeyLookup} can't run. It is simply filtered.
+   * <li>It is repeated, and reads the same rows for each outer row. Those that pass the policies
+   * and the conditions on this table alone go into a hash table.
+   * <li>It can look up the partners of each outer row. The {@code KeyLookup} tests only the
+   * harmless conditions and the policies, and may switch to that hash table. A filter above it
+   * tests the other conditions.
+   * </ul>
    */
   private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = Cursors.concat(conditions, restrictions.of(scan));
@@ -286,12 +299,14 @@ public final class Planner {
   /**
    * Chooses the index for a scan that runs for each outer row. A range with one end at the outer
    * row, such as {@code b.time > a.time}, has about half of the rows. So if the chosen index uses
-   * such a range and leaves an equality of the join unused, it chooses again without the range.
+   * such a range and leaves an equality of the join unused, it chooses again without the range. A
+   * range with both ends at the outer row is kept.
    */
   private TableScan forEachRow(TableScan scan, List<Scalar> conditions) {
     TableScan chosen = indexes.apply(scan, conditions);
     JoinConditions divided = JoinConditions.of(conditions, scan.outputs());
     List<Scalar> used = chosen.scalars();
+    // The comparisons with the outer row, other than equalities, that the chosen index uses.
     List<Scalar> ends =
         divided.rest().stream()
             .filter(condition ->
@@ -318,7 +333,11 @@ public final class Planner {
     return after(first, Filter.of(plan(filter.input(), all, isRepeated), last));
   }
 
-  /** Takes the conditions that can be tested before a node, and puts them on its inputs. */
+  /**
+   * Removes from {@code conditions} those that can be tested before a node, and puts them on its
+   * inputs. These are the conditions without subqueries that read only values which the node passes
+   * on unchanged, such as the keys of a {@code GROUP BY}.
+   */
   private static Node narrow(Node node, List<Scalar> conditions) {
     return switch (node) {
       case Aggregate aggregate when !aggregate.keys().isEmpty() ->
@@ -379,6 +398,8 @@ public final class Planner {
     } else if (node instanceof Lock lock) {
       return lock.withInput(arrange(lock.input()));
     }
+    // A correlated node runs all its inputs for each outer row, even an input that reads no outer
+    // slot itself. Planned as repeated, such an input keeps its rows in a hash table.
     boolean isCorrelated = node.inputs().size() > 1 && !node.outerSlots().isEmpty();
     return node.withInputs(
         node.inputs().stream()
@@ -432,6 +453,11 @@ public final class Planner {
         .anyMatch(found -> slots.stream().anyMatch(found::isOf));
   }
 
+  /**
+   * Plans a left outer join. The conditions of its {@code ON} clause are already part of its right
+   * side. A further condition that reads the right side stays above the join, because it must also
+   * see the nulls of the rows without a partner. The others move into the left side.
+   */
   private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
     Set<ValueSlot> nullable = Set.copyOf(join.right().outputs());
     List<Scalar> above = new ArrayList<>(conditions);
@@ -480,7 +506,9 @@ public final class Planner {
 
   /**
    * Removes and returns the equalities with an outer query's rows that don't help to find the rows
-   * of this input. They go into a filter above the join, which can hash by them.
+   * of this input. They go into a filter above the join, which can hash by them. An equality does
+   * not help if the other conditions already find at most one row of this input ({@code isFound}),
+   * or if it does not compare a value of this input alone.
    *
    * @param own the slots of the join so far, including this input
    */
@@ -519,6 +547,8 @@ public final class Planner {
                   /* isOuter= */ false)
               : extend(joined, step.input(), step.conditions(), /* isRepeated= */ false);
       step.input().outputs().forEach(missing::remove);
+      // If no later step is expected to have fewer rows, this one tests the costly conditions whose
+      // inputs are all joined by now. The last step tests all that are left.
       if (order.rows().get(i) <= Collections.min(order.rows().subList(i, steps.size()))) {
         joined =
             Filter.of(joined, take(costly, condition -> !Scalars.readsAny(condition, missing)));
@@ -527,7 +557,11 @@ public final class Planner {
     return requireNonNull(joined);
   }
 
-  /** Plans a branch of {@link JoinGraph} by itself, and puts its rows into a hash table. */
+  /**
+   * Plans a branch of {@link JoinGraph} by itself, and puts its rows into a hash table. Such a
+   * branch is a group of tables that are worth joining first, and is unrelated to the branches of
+   * an {@code OR}.
+   */
   private Node hashed(Node branch, List<Scalar> conditions) {
     List<Scalar> joining = new ArrayList<>(conditions);
     List<Scalar> local = take(joining, each -> branch.outputs().containsAll(Scalars.slots(each)));

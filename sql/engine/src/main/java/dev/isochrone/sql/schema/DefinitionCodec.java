@@ -155,6 +155,7 @@ final class DefinitionCodec {
     }
   }
 
+  /** Whether the definition has format 2 or later, and so has a section for the ids of names. */
   static boolean hasNamedIds(Bytes bytes) {
     return !bytes.isEmpty() && (bytes.at(0) & ~ProtectionCodec.bitsIn(bytes)) != FORMAT;
   }
@@ -188,6 +189,8 @@ final class DefinitionCodec {
     definition.filledAt().ifPresent(body.out()::hlc);
     ProtectionCodec.append(body.out(), definition.protection());
     definition.collation().ifPresent(collation -> collation.write(body.out()));
+    // The first byte is the format, plus bits that say whether privileges follow, and whether row
+    // security is on.
     ByteWriter out =
         new ByteWriter()
             .u8(format | ProtectionCodec.bitsOf(definition.protection()))
@@ -219,6 +222,8 @@ final class DefinitionCodec {
   static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
     int bits = ProtectionCodec.bitsIn(bytes);
     ByteReader in = new ByteReader(bytes);
+    // The first byte also has the bits of the protection. An unknown format is replaced by the
+    // nearest known one, so that checkFormat sees the difference and throws.
     int format =
         bytes.isEmpty()
             ? FORMAT
@@ -243,6 +248,7 @@ final class DefinitionCodec {
     if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
       definition = definition.withDroppedColumns(in.list(1, same -> reader.droppedColumn()));
     }
+    // The section of format 4 has no marker. The kind of object says what it contains.
     if (format >= FORMAT_WITH_LOCALITY && definition.body() instanceof TableDefinition table) {
       definition = definition.with(table.withLocality(Optional.of(reader.locality(table))));
     } else if (format >= FORMAT_WITH_LOCALITY
@@ -256,6 +262,7 @@ final class DefinitionCodec {
                   entries.owner(), entries.isFilled(), Optional.of(in.hlc())));
     }
     definition = bits == 0 ? definition : definition.with(ProtectionCodec.protection(in));
+    // A collation has no marker either: any bytes that remain are one.
     if (in.remaining() > 0) {
       definition = definition.withCollation(Collation.read(in));
     }
@@ -616,6 +623,8 @@ final class DefinitionCodec {
     }
 
     private SequenceDefinition sequence() throws FormatException {
+      // The last three values are the defaults for setbacks, homes and cache. Format 4 stores
+      // others in its own section, which decode reads.
       return new SequenceDefinition(
           type(),
           in.u64(),

@@ -137,7 +137,11 @@ public final class PendingChecks {
     }
   }
 
-  /** Opens a check, and adds rows to it. The runner of the first call runs all checks. */
+  /**
+   * Opens a check, and adds rows to it. The runner of the first call runs all checks.
+   *
+   * @param toEntry makes the log's row from one of {@code rows} and the check's tag
+   */
   public <T> void add(
       Runner runner, Check check, List<T> rows, BiFunction<T, Long, @Nullable Object[]> toEntry) {
     if (rows.isEmpty()) {
@@ -166,6 +170,10 @@ public final class PendingChecks {
     return Maps.filterKeys(state.open(), test::test);
   }
 
+  /**
+   * Closes these checks. Their rows stay in the log. A check that is opened again gets a new tag,
+   * so those rows are not checked twice.
+   */
   public void markDone(Predicate<Check> test) {
     state = new State(state.size(), ImmutableMap.copyOf(open(test.negate())), modes());
   }
@@ -222,8 +230,10 @@ public final class PendingChecks {
 
   /**
    * Whether a check should run now. Moving the children of a moved parent changes their keys, so
-   * that is due as soon as no outer statement still needs these keys. Other checks are due unless
-   * they are deferred.
+   * that is due as soon as no outer statement still needs these keys, even if the constraint is
+   * deferred. An outer statement is one that has started the running statement, for example by a
+   * trigger; it would miss a row whose key has changed. Other checks are due unless they are
+   * deferred.
    */
   public boolean isDue(Check check) {
     return check.kind() == Kind.MOVED_PARENT

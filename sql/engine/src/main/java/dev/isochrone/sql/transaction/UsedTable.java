@@ -157,7 +157,9 @@ public final class UsedTable implements TableRows {
   }
 
   /**
-   * How many more rows it can take before {@link #liftLimits}. Empty if that would change nothing.
+   * How many more rows it can take before {@link #liftLimits}. Empty if that would change nothing:
+   * the table can't be closed, or is partitioned and so has no rows of its own; the transaction
+   * stores its locks already; or the format level has no staged commits.
    */
   public OptionalLong rowsLeft() {
     return (isClosable()
@@ -176,6 +178,10 @@ public final class UsedTable implements TableRows {
   /**
    * Notes a read or write of some rows or ranges before it happens. That may lift the transaction's
    * limits, and close the table.
+   *
+   * <p>A use counts against the limits if the store must validate or lock its rows: the table is
+   * transactional, and the use has a guard, or the isolation level validates all reads ({@code
+   * transaction.isValidated()}).
    */
   private void onUse(List<ScanRange> ranges, Guard guard) {
     if (Temporary.has(spec)) {
@@ -211,6 +217,7 @@ public final class UsedTable implements TableRows {
 
   @Override
   public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+    // A multi-master table has no locks, so a read for a write is no use that must be noted.
     if (guard != Guard.LOCK || unsent() == null) {
       onUse(Lists.transform(keys, ScanRange::of), guard);
     }
@@ -229,7 +236,11 @@ public final class UsedTable implements TableRows {
     return mayClose(guard) ? new ClosingScan(this, rows, () -> scan(scan, guard)) : rows;
   }
 
-  /** Whether a scan counts against the limits, and can close the table instead of passing them. */
+  /**
+   * Whether a scan counts against the limits, and can close the table instead of passing them. A
+   * scan counts if its guard is {@code VALIDATE}. It also counts in a statement that writes, if the
+   * isolation level validates all reads, unless that statement hides its writes from its own reads.
+   */
   private boolean mayClose(Guard guard) {
     RunningStatement statement = transaction.statement();
     return (guard == Guard.VALIDATE
@@ -257,6 +268,9 @@ public final class UsedTable implements TableRows {
         liftLimits();
       }
       onUse(Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK);
+      // With stored locks, the writes go to an overlay while the table stays open. The store's
+      // transaction does not get them, so it is told separately that its commit must fail if the
+      // definition changes.
       if (workspace.storesLocks() && isClosable()) {
         workspace.patch(spec);
         stored().dependOnDefinition();
@@ -342,8 +356,12 @@ public final class UsedTable implements TableRows {
 
   /**
    * Whether a fragment of a plan can run at the partitions. They must have the table's definition
-   * and rows as the statement sees them. It is also false if the scan may have to close the table,
-   * which only a scan at this node can do.
+   * and rows as the statement sees them. So the transaction must not have edited the table. An
+   * overlay is allowed only if it has no writes and does not replace the stored rows, and the
+   * isolation level does not validate reads.
+   *
+   * <p>It is also false if the scan may have to close the table, which only a scan at this node can
+   * do, provided that this region has a copy of the table.
    */
   public boolean canCompute() {
     return transaction.pushesDown()
@@ -394,6 +412,12 @@ public final class UsedTable implements TableRows {
     }
   }
 
+  /**
+   * Prepares the search for the children of removed rows, and returns the guard with which to read
+   * the children. If the store locks the rows of both tables, the commit can repeat the search with
+   * {@code hasOrphans}. Otherwise the guard is {@code VALIDATE}, so the commit fails if the
+   * children that were read have changed.
+   */
   public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
     // Later DDL of this transaction may replace either table, and give its rows another layout. The
     // commit then does not search again.
@@ -415,8 +439,9 @@ public final class UsedTable implements TableRows {
 
     /**
      * Translates a read's guard into the guard for the stored rows below the overlay. Guarded and
-     * serializable reads see the present without validation, because no other transaction can write
-     * the table.
+     * serializable reads see the present without validation ({@code CLOSED}), because no other
+     * transaction can write the table. A read without a guard keeps the statement's snapshot if it
+     * is not serializable, or if the statement hides its own writes.
      */
     Guard below(Guard guard) {
       return guard == Guard.NONE && (statement.hidesWrites() || !transaction.isValidated())
@@ -435,6 +460,8 @@ public final class UsedTable implements TableRows {
      */
     List<Optional<Document>> get(List<Key> keys, Guard guard, long mark) {
       Map<Key, Optional<Document>> known = statement.prefetched().getOrDefault(spec.id(), Map.of());
+      // A locking read uses the statement's prefetched rows, if they include all that the overlay
+      // lacks.
       return overlay.get(
           keys,
           mark,

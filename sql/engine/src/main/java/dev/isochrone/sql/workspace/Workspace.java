@@ -314,7 +314,8 @@ public final class Workspace {
       }
       int lockCount = locks.savepoint();
       draft.affected().stream().filter(this::isLockable).forEach(lock);
-      // The edit still holds if no new lock was taken, or the committed schema is unchanged.
+      // The edit still holds if no new lock was taken, so that nothing was waited for, or if the
+      // committed schema is unchanged. `savepoint()` counts the locks.
       if (locks.savepoint() == lockCount || before.basis().equals(basis())) {
         long growth = PrivateSchema.growthBy(change);
         budget.keep(growth);
@@ -370,6 +371,8 @@ public final class Workspace {
       return Optional.of(temporary.sequences());
     }
     PrivateSchema now = definitions();
+    // The cluster can't give the values if its schema lacks the sequence, or has it from before
+    // this transaction's restart.
     return now.isEdited(sequence.spec()) && !PrivateSequences.isIn(now.basis(), sequence)
         ? Optional.of(sequences)
         : Optional.empty();
@@ -418,7 +421,13 @@ public final class Workspace {
     }
   }
 
-  /** Closes a table with its indexes. Returns false if that was not needed. */
+  /**
+   * Closes a table with its indexes. Returns false if that was not needed, because all of them were
+   * closed already.
+   *
+   * <p>It takes an exclusive lock on the table, unless the transaction has edited it, and so has
+   * locked it before. A delegate only notes the tables, because its gateway has closed them.
+   */
   public boolean close(Table table) {
     List<TableSpec> open = table.specs().stream().filter(spec -> !isClosed(spec)).toList();
     if (!open.isEmpty()) {
@@ -443,7 +452,12 @@ public final class Workspace {
     return !open.isEmpty();
   }
 
-  /** Keeps an edited table empty without closing it. Returns false unless it has never had rows. */
+  /**
+   * Keeps an edited table empty without closing it, which is cheaper. Returns false, and the caller
+   * must then close the table, unless all of this holds: the format level allows it, the
+   * transaction has edited the table but has no overlay of it, other transactions can lock it, its
+   * rows lie in one residency domain, and it has never had rows.
+   */
   public boolean keepEmptyIfNeverWritten(Table table) {
     return store.isOn(FormatFeature.HELD_TABLES)
         && definitions().isEdited(table.spec())
@@ -479,6 +493,10 @@ public final class Workspace {
   /**
    * Removes all rows of a table that is closed, new, or will be uploaded ahead. Scans that have
    * begun still find them.
+   *
+   * <p>If the table's rows lie in several residency domains, this node can refill only those of its
+   * own. So such a table may be cleared only if no other session knows it, or in a task that the
+   * delegates in the other domains repeat.
    */
   public void clear(Table table) {
     Preconditions.checkState(
@@ -579,6 +597,8 @@ public final class Workspace {
     var _ = staged().uploadAhead(uploads);
     Map<Integer, Overlay> next = new HashMap<>(overlays);
     for (Upload upload : uploads) {
+      // Each overlay keeps its rows, and starts to collect the writes that the next upload must
+      // add.
       next.computeIfPresent(
           upload.table().id(),
           (id, sent) ->
@@ -673,6 +693,8 @@ public final class Workspace {
           .forEach(this::warnOfLostMoves);
     }
     delegated.forEach(staged()::delegate);
+    // Closing tables includes a fence. With stored locks, the used tables stay open, and the
+    // dropped ones were closed above.
     boolean hasFenced = !storesLocks && !uploads.isEmpty() && closeRest(Sets.union(used, dropped));
     if (!hasFenced && (isPatching || storesLocks)) {
       staged()

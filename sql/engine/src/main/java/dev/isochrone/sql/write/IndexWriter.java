@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndexWriter {
   private final Index index;
+  /** The hidden table with the entries. In contrast, {@code index.spec()} is the indexed table. */
   private final TableSpec spec;
   private final SqlTransaction transaction;
   private final Context context;
@@ -234,8 +235,8 @@ public final class IndexWriter {
           change.after() == null
               ? Optional.empty()
               : newEntry(index, change.after(), context::checkCancelled);
-      // The old entry goes if its key changes, or its row gets another key. A deletion may leave a
-      // claim behind.
+      // The old entry goes if its key changes, or its row gets another key or is deleted. The
+      // exception is the claim of a deleted row, which may be left behind.
       if (phase.removes()
           && (change.affectsKey() || !old.map(Row::key).equals(entry.map(Row::key)))) {
         old.filter(each -> change.after() != null || !isLeftBehind(each)).ifPresent(removed::add);
@@ -249,7 +250,8 @@ public final class IndexWriter {
     WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (Row entry : removed) {
       // A unique entry is deleted only if it names this row. While the index is being filled, it
-      // may name a duplicate of this row.
+      // may name a duplicate of this row. In a deferrable index, this row may then have a
+      // provisional entry, which is deleted instead.
       if (!EntryCodec.isUnique(entry.key())
           || holders.remove(entry.key(), EntryCodec.rowOf(entry))) {
         batcher.delete(entry.key());
@@ -273,7 +275,8 @@ public final class IndexWriter {
           onDuplicate.accept(addedRows.get(i));
           continue;
         } else if (index.isClaims()) {
-          // The commit must depend on the holder's absence, or a failover could bring it back.
+          // The claim is replaced because its holder is gone, but a failover could undo the
+          // holder's deletion. Locking the holder's key makes this commit depend on that absence.
           var _ = transaction.table(index.spec()).get(List.of(holder), Guard.LOCK);
         }
       }
@@ -283,8 +286,12 @@ public final class IndexWriter {
   }
 
   /**
-   * Removes from {@code holders} the claims that deleted rows have left behind. It finds them for
-   * all rows at once, so that no row needs a request of its own.
+   * Removes from {@code holders} the claims that deleted rows have left behind, so that the new
+   * rows can take these values. It finds them for all rows at once, so that no row needs a request
+   * of its own. With a single holder that saves nothing, and {@code writeOwn} checks it with {@code
+   * holds}.
+   *
+   * @param holders for each locked unique entry, the row that it names
    */
   private void forgetLeftOver(Map<Key, Key> holders, List<Row> added) {
     if (holders.size() < 2 || !mayLeaveBehind(index)) {
@@ -398,9 +405,14 @@ public final class IndexWriter {
   }
 
   /**
-   * Whether a row still has the values of the entry that names it. If the transaction can't unlock
-   * the entry, the first read takes no lock, because a writer of that row may be waiting for the
-   * entry.
+   * Whether a row still has the values of the entry that names it. This transaction has locked the
+   * entry, and a writer of that row may be waiting for the entry. So waiting for the row could
+   * deadlock.
+   *
+   * <p>If the transaction can release single locks, {@code isTaken} releases the entry while it
+   * waits for the row, and has locked it again if it returns false. Otherwise the first read takes
+   * no lock. Only if that read does not find the values, a second one locks the row and reads its
+   * newest version.
    */
   private boolean holds(Key row, Key entry) {
     if (transaction.table(spec).canUnlock()) {

@@ -126,6 +126,11 @@ public final class ComparisonRounds {
     return new Answer(outcome, ticker.nanos());
   }
 
+  /**
+   * Handles the answer to the first request of {@code todo}. If rows are left, the next request
+   * takes its place. Otherwise the comparison of this partition and region ends, also after too
+   * many differences. A refused request ends it without a result, so the previous result stays.
+   */
   private void onAnswer(Answer answer) {
     ComparisonQuery query = todo.remove();
     Bytes next = Bytes.EMPTY;

@@ -216,9 +216,13 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
 
   /**
    * Why the link to a peer must wait before it sends these changes; empty if it need not. A
-   * failed-over region sends its last writes to their heirs first. If an heir will miss some late
-   * writes, the controllers must record that before the link goes on, because the failover must not
-   * end without that record.
+   * failed-over region sends its last writes to their heirs first, because only an heir can tell
+   * whether a write is late.
+   *
+   * <p>An heir that gets a copy of all rows instead of the changes misses some late writes, because
+   * a copy has only the last write of each row. The controllers must record that before the link
+   * goes on, because the failover must not end without that record. {@code report} tells them
+   * without blocking, and returns true once the link may go on.
    */
   private Optional<String> findWait(Origin peer, List<Change> changes) {
     PartitionMetadata log = replica.metadata();
@@ -286,6 +290,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       restartLinks(replica.isLeader());
     }
     applyPauses();
+    // deletionsKept is present from format level 3 on, which restoring lost rows needs.
     if (context.deletionsKept().get().isPresent()) {
       restorer.advance();
     }
@@ -304,6 +309,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
         rates.observe(
             status.peer().origin(), peerProgress, status.isStreaming(), context.ticker().nanos());
       }
+      // A peer acknowledges a position, and the log records a sequence of the outbox. The two
+      // differ after a loss has renumbered the outbox.
       long acknowledged = outbox.acknowledged(status.acknowledged());
       if (peerProgress != null
           && peerProgress.state() != PeerProgress.State.REMOVED
@@ -379,6 +386,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    * @param disk may block
    */
   public void correctLateWrites(Executor disk, Stalls stalls) {
+    // deletionsKept is empty below format level 3, at which late writes are not corrected.
     if (context.deletionsKept().get().isEmpty()) {
       return;
     }
@@ -434,6 +442,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return relocation.finishedSlots(homeVersion);
   }
 
+  /**
+   * Takes steps of a task until it has none, one is refused, or the turn is over. Returns whether
+   * any step has succeeded.
+   */
   private boolean takeTurn(CopyTask task, Stalls stalls, LongWork longWork) {
     String work =
         "the task of partition " + source.source().origin().partition() + " to " + task.name();

@@ -111,6 +111,10 @@ public final class HistoryUpkeep implements NodeFeature {
         .register(registry);
   }
 
+  /**
+   * Expires, limits and syncs the histories, and then copies missing history for about a second. It
+   * repeats all of that without a pause while a copy has more pages.
+   */
   private void run() throws IOException {
     do {
       Collection<HistoryLog> logs = replicas.histories().values();
@@ -129,6 +133,7 @@ public final class HistoryUpkeep implements NodeFeature {
 
     for (HistoryLog log : logs) {
       HlcTimestamp end = transactionalWindowEnd(directory, log.applied(), now);
+      // Only the windows of transactional tables can end before now.
       log.expire(id ->
           directory
               .table(id)
@@ -141,7 +146,8 @@ public final class HistoryUpkeep implements NodeFeature {
   /**
    * Moves the end of a history window back, so that the window does not begin in the middle of a
    * patch. A patch is written over some time, but must appear at one moment. So a read within that
-   * time sees the rows as of the patch's start, and needs the history from there.
+   * time sees the rows as of the patch's start, and needs the history from there. The result is
+   * that earliest needed time plus the window's length.
    */
   static HlcTimestamp withWholePatches(TableSpec table, HlcTimestamp end) {
     long windowMillis = table.attributes().history().toMillis();

@@ -138,9 +138,13 @@ public final class SplitRunner {
   }
 
   /**
-   * The log whose move this node shall end now; empty if there is none. Ending that move changes
-   * the layout, so that the slots change hands. That waits until the preparation is complete, and
-   * the giver could give the slots at once. The log is the parent's, which has the lower id.
+   * The log whose move this node shall end now; empty if there is none. During the preparation, the
+   * directory has the split or merge as a move of the parent's log. Ending that move changes the
+   * layout, so that the slots change hands.
+   *
+   * <p>That waits until this runner has completed the preparation (the sum for a fork, or else a
+   * copy that has caught up), the giver could give the slots at once, and the disk is not full. Of
+   * giver and taker, the parent is the one with the lower id.
    */
   public Optional<Integer> findHandOver(RegionEntry region) {
     return SlotChanges.findCopy(region.moves())
@@ -151,6 +155,10 @@ public final class SplitRunner {
         .map(copy -> region.layout().partition(Math.min(copy.giver(), copy.taker())).log());
   }
 
+  /**
+   * The split or merge to work on: the one that is being prepared, or else an unfinished one whose
+   * hand-over has happened.
+   */
   private Optional<Transfer> find(RegionEntry region) {
     return SlotChanges.findCopy(region.moves()).or(() -> find(region.layout()));
   }
@@ -158,6 +166,11 @@ public final class SplitRunner {
   /**
    * The split or merge that the layout already has, but this node's replicas have not finished. It
    * looks at the replicas' logged state, because a replica's plan may be older than the layout.
+   *
+   * <p>A merge is finished once the parent lists the child as merged. The last split is unfinished
+   * while the parent has not logged GIVE, or still has the rows that it has given away ({@code
+   * transfer}). {@code partitions()} is the number of partition ids that the parent's log knows, so
+   * before GIVE it is at most the child's id.
    */
   private Optional<Transfer> find(Layout layout) {
     Optional<PartitionEntry> merging = layout.merging();
@@ -226,12 +239,16 @@ public final class SplitRunner {
       transfer = found.get();
       released = Bytes.EMPTY;
       logged.clear();
+      // Prepares of transactions were paused so that the split or merge could begin. It has begun.
       giver.get().resumePrepares();
     }
     if (transfer.isFork() && isYetToFork(giver.get(), transfer.taker())) {
       return fork(region, giver.get());
     }
     SplitProgress progress = taker.get().metadata().parts().split();
+    // The taker has to sync if it is in the middle of doing so. It also has to before the
+    // hand-over, unless it is past that stage: it adopts the rest of the giver's state (isTaking),
+    // or already serves the slots.
     boolean isSyncing =
         progress.isSyncing()
             || (SlotChanges.findCopy(region.moves()).isPresent()
@@ -246,6 +263,8 @@ public final class SplitRunner {
 
   /**
    * Whether the parent has not given the child its slots yet, or has given them and not forked yet.
+   * {@code partitions()} is the number of partition ids that the parent's log knows, so before GIVE
+   * it is at most the child's id.
    */
   private static boolean isYetToFork(PartitionReplica parent, int child) {
     SplitProgress split = parent.metadata().parts().split();
@@ -258,7 +277,8 @@ public final class SplitRunner {
 
   /**
    * Whether the child of a fork is an orphan on this node: it is empty, and no entry of its log
-   * will fill it, because its parent will not fork any more.
+   * will fill it. Only the parent's FORK can fill it. That can't come any more if this node has no
+   * replica of the parent, if the parent is in another log, or if the parent has already forked.
    */
   public boolean isOrphan(PartitionEntry child) {
     return child.isForked()
@@ -290,8 +310,8 @@ public final class SplitRunner {
         sum.get().advance(SlotSet.of(givenSlots(region, parent).orElseThrow()))
             && parent.isLeader();
     return given(parent)
-        // Propose FORK only once GIVE is flushed. Otherwise the whole log would wait for that
-        // flush.
+        // Propose FORK only once GIVE is flushed: the giver's position at GIVE must be durable.
+        // Otherwise the whole log would wait for that flush.
         .filter(given -> mayFork && !given.giver().applied().isAfter(parent.durable()))
         .map(given -> new Step(parent, new SplitStep.Fork(given.partition()), () -> {}));
   }
@@ -379,6 +399,10 @@ public final class SplitRunner {
     return given.partition() == transfer.taker();
   }
 
+  /**
+   * Whether the taker serves the slots: in a merge, the parent lists the child as merged; in a
+   * split, the child has its identity.
+   */
   private boolean isTaken(PartitionReplica taker) {
     PartitionMetadata metadata = taker.metadata();
     return transfer.isMerge()

@@ -242,9 +242,10 @@ public final class Scan implements AutoCloseable {
         remainingRows--;
         header = withSeen(header, encoded.get());
       } else if (header.seen().isPresent() && params.contains(rows.newest().key())) {
-        // The session has seen this row's absence. The header must name the version explicitly,
-        // because a deletion that came by a copy or a relay can be later than the frontier of its
-        // origin.
+        // The row is in the scan's range but is not returned, so the session has seen this row's
+        // absence. The header must name the version explicitly. The frontier of its origin may not
+        // cover it, because a deletion that came by a copy or a relay can be later than that
+        // frontier.
         header = header.withSeen(rows.newest().row().version());
       }
       examinedRows++;
@@ -254,6 +255,8 @@ public final class Scan implements AutoCloseable {
       header = header.withSeen(deletion);
     }
     isPositionReported = true;
+    // The token continues after the last examined key, or at the next segment if this one has no
+    // more keys. There is none at the end of the last segment.
     Optional<ResumeToken> token =
         rows.hasKey()
             ? rows.last().map(key -> token(after(key)))
@@ -302,6 +305,12 @@ public final class Scan implements AutoCloseable {
         : encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
   }
 
+  /**
+   * Encodes a multi-master row; empty if none of its versions has a readable document. A row of the
+   * policy {@code merge} has elements, which are merged into one document. Otherwise a single
+   * version is the row's document, and several concurrent versions are listed as siblings beside an
+   * empty one.
+   */
   private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)
       throws FormatException, RefusedException {
     Optional<ContextToken> context = Optional.of(ContextTokenCodec.encode(key, set.context()));
@@ -326,6 +335,10 @@ public final class Scan implements AutoCloseable {
             context));
   }
 
+  /**
+   * Encodes a row with a home; empty if it is deleted or erased. The stored key of a chunk of a
+   * large value begins with a mark, which readers don't get.
+   */
   private Optional<EncodedRow> encode(StoredKey key, RowVersion version)
       throws FormatException, RefusedException {
     return params

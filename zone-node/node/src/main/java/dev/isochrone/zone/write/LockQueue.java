@@ -196,7 +196,11 @@ public final class LockQueue {
     return skipped;
   }
 
-  /** Locks all rows that a commit writes, or none if one would have to wait. */
+  /**
+   * Locks all rows that a commit writes, or none if one would have to wait. It skips the rows that
+   * the commit only checks, or already holds for writing. The others become one block if they are
+   * many and ascending, because a block is searched by bisection. Otherwise each gets a place.
+   */
   public synchronized boolean tryAcquire(TransactionId owner, List<Mutation> mutations) {
     List<Mutation> missing = new ArrayList<>(mutations);
     missing.removeIf(each -> each.isCheck() || holds(owner, each.key(), RowLockMode.WRITE));
@@ -237,7 +241,10 @@ public final class LockQueue {
     return write.document().isPresent() ? RowLockMode.WRITE : RowLockMode.KEY_WRITE;
   }
 
-  /** Grants a lock whatever others hold, because a former leader has granted it. */
+  /**
+   * Grants a lock whatever others hold, because a former leader has granted it. This class also
+   * calls it for locks that are known to be free, or that a block already holds.
+   */
   public synchronized void restore(TransactionId owner, StoredKey key, RowLockMode mode) {
     place(owner, key).grant(mode);
   }
@@ -278,6 +285,11 @@ public final class LockQueue {
     wakeUp();
   }
 
+  /**
+   * Ends an owner's wait for one row, and lowers its lock to {@code kept}; it never raises a lock.
+   * The place goes if {@code kept} is NONE, or if the owner has only waited. The caller must call
+   * {@code wakeUp} afterwards, outside the lock.
+   */
   private synchronized void weaken(TransactionId owner, StoredKey key, RowLockMode kept) {
     Place place = placesOf(owner).get(key);
     if (place == null) {
@@ -317,8 +329,10 @@ public final class LockQueue {
 
   /**
    * Removes the places that requests of the mode NONE have left; real locks stay. Such a request
-   * takes no lock, and only waits for the row's writer. But until this call its granted place keeps
-   * it from waiting for later writers.
+   * takes no lock, and only waits for the row's writer. Once granted, its place holds the mode
+   * NONE, so that a repeated request passes at once instead of waiting for a later writer. This
+   * call ends that. {@code KEY_SHARE} is the weakest real lock, so a place that does not cover it
+   * has none.
    */
   public void leave(TransactionId owner, List<StoredKey> keys) {
     keys.stream()
@@ -340,6 +354,7 @@ public final class LockQueue {
   }
 
   private synchronized void remove(TransactionId owner, Predicate<StoredKey> rows) {
+    // A block is given up as a whole, so its rows that stay locked get places of their own.
     for (List<Mutation> block : blocks.removeAll(owner)) {
       block.stream()
           .filter(write -> !rows.test(write.key()))

@@ -141,7 +141,8 @@ final class BatchSender {
               deadline -> attempt(sent.batch(), sent.session(), deadline));
     }
     unansweredBytes -= unanswered.remove().batch().bytes();
-    // The session's next write makes its partition refuse a late attempt of this one.
+    // The session is free for another batch, even if an attempt of this one is still on its way:
+    // the session's next write makes its partition refuse such a late attempt.
     context.coordinator().sessions().giveBack(sent.session());
     if (outcome instanceof Outcome.Refused<WriteAnswer> refused) {
       onFailed(sent.batch(), refused.refusal());
@@ -153,8 +154,10 @@ final class BatchSender {
   }
 
   /**
-   * Handles a batch's final refusal. After a failed condition, it sends the batch again if {@code
-   * reduce} has removed some rows. Otherwise the commit fails.
+   * Handles a batch's final refusal. With {@code TOO_FEW_REGIONS}, the batch is written, and the
+   * commit goes on. After a failed condition, it sends the rows that {@code reduce} has left, if it
+   * has removed some and left any. If it has removed none, or after any other refusal, the commit
+   * fails.
    */
   private void onFailed(Batch batch, Refusal refusal) {
     Batch rest = refusal.code() == RefusalCode.CONDITION_FAILED ? reduce.apply(batch) : batch;
@@ -170,8 +173,9 @@ final class BatchSender {
   }
 
   /**
-   * Notes whether the refused attempt may have written, and returns whether another one may
-   * succeed.
+   * Notes whether the refused attempt may have written, and returns whether to try again. That is
+   * worthwhile after an unknown outcome or a transient refusal, unless another batch has already
+   * failed the commit. {@code TOO_FEW_REGIONS} is never repeated, because the batch is written.
    */
   private boolean onRefused(Refusal refusal) {
     boolean isUnknown = refusal.kind() == RefusalKind.UNKNOWN;

@@ -157,6 +157,8 @@ public final class ContinuousViews implements AutoCloseable {
     String text =
         "SQLSTATE %s, %s"
             .formatted(error.state().code(), error.state().name().toLowerCase(Locale.ROOT));
+    // A conflict (SQLSTATE class 40), or a refusal that is not final, may pass by itself. Any other
+    // error needs a person.
     boolean mayPass =
         error.state().code().startsWith("40")
             || error.refusal().filter(refusal -> refusal.kind() != RefusalKind.NEVER).isPresent();

@@ -108,7 +108,8 @@ public final class FailoverChecks implements AutoCloseable {
 
   /**
    * The regions that together can check all rows of a table: one home in each residency domain,
-   * preferably a home that has not failed over.
+   * preferably a home that has not failed over. A home is added unless a checker that was chosen
+   * earlier may hold its rows, and so can read them.
    */
   public static List<Region> checkersOf(Directory directory, TableSpec table) {
     Set<Region> failed = directory.overrides().versions().failovers().keySet();
@@ -177,6 +178,7 @@ public final class FailoverChecks implements AutoCloseable {
     damages.keySet().retainAll(own.keySet());
     for (TableSpec spec : own.values()) {
       int id = spec.firstId();
+      // The table is skipped for now if it was dropped or replaced since the directory was read.
       Optional<Table> table =
           engine
               .schemaOf(stores.tables())
@@ -200,7 +202,8 @@ public final class FailoverChecks implements AutoCloseable {
 
   /**
    * The pause before a table is checked again. The longer its damage has lasted, the longer the
-   * pause.
+   * pause: it is {@code PAUSE_MIN} plus a quarter of the damage's age, with that quarter kept
+   * between 10 and 1,000 times the duration of the last check.
    */
   private Duration pauseAfter(long startNanos, Optional<Damage> damage) {
     long now = node.ticker().nanos();
@@ -225,8 +228,11 @@ public final class FailoverChecks implements AutoCloseable {
   }
 
   /**
-   * Fills {@code unverified} for these events. If the file is about the same events, only its
-   * tables are left to check; otherwise all are.
+   * Fills {@code unverified} for these events, with SQL's tables except the internal ones. If the
+   * upgrade is the only event so far, only tables with {@code home_of} need a check.
+   *
+   * <p>The file has the line "after" with the events, and then one first id on each line. If it is
+   * about the same events, only its tables are left to check; otherwise all are.
    */
   private void begin(String events) throws IOException {
     List<String> lines =

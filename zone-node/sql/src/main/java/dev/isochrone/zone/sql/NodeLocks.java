@@ -236,8 +236,10 @@ final class NodeLocks {
   }
 
   /**
-   * No child can pass the stored locks of these parents, so the commit need not search again.
-   * Locking them once more waits for the commits that have checked them before.
+   * Searches for children in a transaction with stored locks. No child can pass the stored locks of
+   * these parents, so the commit need not search again. But the commit of a child may have checked
+   * its parent before the lock was stored, and still be under way. Locking the parents once more
+   * waits for such commits. These extra locks are released at the end.
    */
   private Transaction.View searchOnce(List<PlacedKey> parents, TableSpec table) {
     int mark = locking.mark();
@@ -288,6 +290,8 @@ final class NodeLocks {
    */
   Outcome<Transaction.Committed> commit(WriteConcern concern) {
     for (int attempt = 0; ; attempt++) {
+      // Repeats the commit after transient refusals, except those that need a repair below, and
+      // that of a closed table, which is left to the caller.
       Outcome<Transaction.Committed> outcome =
           waiter.repeatBlocking(
               waiter.deadline(transaction.commitRows()),
@@ -329,7 +333,9 @@ final class NodeLocks {
 
   /**
    * Makes one attempt to commit. A running attempt may take effect, so a cancellation or timeout
-   * waits for its outcome, and only prevents the next attempt.
+   * waits for its outcome, and only prevents the next attempt. The cancellation is thrown only if
+   * the attempt had no effect and just needed more time. Any other outcome, such as a success, is
+   * returned.
    */
   private Outcome<Transaction.Committed> awaitCommit(Waiter.Attempt<Transaction.Committed> commit) {
     var outcome = waiter.start(commit, waiter.deadline(transaction.commitRows()));

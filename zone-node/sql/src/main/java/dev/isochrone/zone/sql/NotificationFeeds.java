@@ -82,8 +82,9 @@ public final class NotificationFeeds implements AutoCloseable {
 
   /**
    * The latest time that this node's clock can have had at the commit of this row. A session gets
-   * the notification if it began to listen before that time. For a row from another node, the
-   * method adds the maximum clock offset.
+   * the notification if it began to listen before that time. For a row that this node has sent,
+   * that is the later of the commit's time and the time of sending, which is from this node's
+   * clock. For a row from another node, the method adds the maximum clock offset.
    */
   private HlcTimestamp latestTimeOf(RowChange change) {
     boolean isOwn =
@@ -108,6 +109,11 @@ public final class NotificationFeeds implements AutoCloseable {
     /** Renewed while the node has listeners. Once it has expired without any, the reader ends. */
     private volatile TimeLimit needed = linger();
 
+    /**
+     * Creates a reader whose feed begins at the oldest {@code LISTEN} in force, or at the queue's
+     * creation if that is later. It begins earlier by the maximum clock offset, because the times
+     * of the rows come from other clocks.
+     */
     Reader(TableSpec queue, HlcTimestamp since) {
       this.queue = queue;
       this.next =
@@ -139,6 +145,11 @@ public final class NotificationFeeds implements AutoCloseable {
               });
     }
 
+    /**
+     * Delivers a page, and asks for the next. Deletions of rows carry no notifications, and are
+     * skipped. A refusal of the kind {@code NEVER}, or {@code NOT_HOME}, counts as a loss. After
+     * any other refusal, the next {@code tick} repeats the request from the same position.
+     */
     private void onAnswer(Outcome<FeedPage> answer) {
       if (answer instanceof Outcome.Done<FeedPage> done) {
         done.value().changes().stream()

@@ -118,7 +118,11 @@ public record StoreContext(
     return Optional.ofNullable(only).map(leader -> new NodeId(leader.name()));
   }
 
-  /** Places a row by the present rule of its table. Refused if no row can have this key. */
+  /**
+   * Places a row by the present rule of its table. Refused if no row can have this key. That
+   * includes a key with an empty region column, which {@code Placement.fillRegion} would read as
+   * the caller's region.
+   */
   Outcome<PlacedKey> place(TableSpec planned, Key key) {
     Directory directory = directory();
     TableSpec table = directory.table(planned.id()).orElse(planned);
@@ -136,7 +140,12 @@ public record StoreContext(
     return key.directory() == directory();
   }
 
-  /** The homes of a range; none if no row can be in it. */
+  /**
+   * The homes of a range; none if no row can be in it. For a multi-master table, these are all
+   * regions that may write it. A range within one partition key has that key's home. Any other
+   * range has all homes that its rows may have, except that with residency by home, a range whose
+   * prefix implies no home covers only this region's residency domain.
+   */
   public SortedSet<Region> homes(TableSpec table, ScanRange range) {
     Directory directory = directory();
     Outcome<RangeLocation> location =
@@ -177,7 +186,8 @@ public record StoreContext(
 
   /**
    * Finds one of these regions that is so far away or behind that another one's fences skip it,
-   * that is, end without waiting for it.
+   * that is, end without waiting for it. Regions that don't count, such as one that is failed over,
+   * are left out on both sides of that comparison.
    */
   Optional<Region> findBehind(Collection<Region> regions) {
     HomeVersions versions = directory().overrides().versions();
@@ -223,11 +233,17 @@ public record StoreContext(
         .collect(Collectors.toSet());
   }
 
+  /** Whether this region stores a copy of all of the table's rows in its residency domain. */
   boolean hasCopy(TableSpec table) {
     return directory().holdsDomain(table, gateway.localRegion());
   }
 
-  /** The domain that a plain read of a range must name. Refuses the rows of other domains. */
+  /**
+   * The residency domain that a plain read of a range must name. That matters only if each row
+   * stays in the domain of its home: such a read then covers one domain, this region's. A range
+   * within one partition key names none. Refuses a range with a home whose rows must not be in this
+   * region.
+   */
   Optional<DomainName> domainOf(TableSpec table, ScanRange range) {
     if (!table.placement().isResidentByHome()) {
       return Optional.empty();
@@ -260,8 +276,9 @@ public record StoreContext(
 
   /**
    * Fails with 40001 unless the name still leads to this table, because plain requests go by name.
-   * It also fails if a staged commit has since both changed the definition and patched rows, which
-   * may need the new definition.
+   * It also fails if the table has been patched since the statement was planned, and no longer has
+   * the planned definition, because the patched rows may need the new definition. A new definition
+   * alone, or a patch alone, does not fail it.
    */
   void requireCurrent(TableSpec table) {
     TableSpec found = directory().table(table.name()).orElse(null);

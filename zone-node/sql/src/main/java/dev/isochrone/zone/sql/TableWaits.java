@@ -79,7 +79,11 @@ final class TableWaits {
     lastFence = Optional.of(new Fence(commit, at));
   }
 
-  /** A time after all writes to a table, if the connection's last commit keeps it closed. */
+  /**
+   * A time after all writes to a table, if the connection's last commit keeps it closed. Empty if
+   * the table is not closed, if it stays open, if a load has closed it, or if the commit that has
+   * closed it is not the one of {@code lastFence}.
+   */
   Optional<HlcTimestamp> closedAt(TableSpec table) {
     Optional<String> commit =
         context
@@ -111,7 +115,11 @@ final class TableWaits {
         .toList();
   }
 
-  /** Whether this connection can lock and write rows of a table without waiting for a commit. */
+  /**
+   * Whether this connection can lock and write rows of a table without waiting for a commit. It can
+   * if the table is not closed, if it stays open and is not sealed yet, or if this connection has
+   * closed it itself.
+   */
   boolean isOpen(TableSpec table) {
     return !is(table, TableSpec::isClosedToTransactions) || closedAmong(List.of(table)).isEmpty();
   }
@@ -148,7 +156,9 @@ final class TableWaits {
 
   /**
    * Runs a strong read once its table is not <b>sealed</b>: a staged commit stops strong reads just
-   * before it publishes. Fails if the plan no longer fits the rows.
+   * before it publishes. Fails with 40001 if the plan no longer fits the rows: the table was
+   * dropped, renamed or replaced, or a commit has both changed its definition and patched its rows.
+   * That is checked before and after the read, because it can happen while the read runs.
    */
   <T> T read(TableSpec table, Waiter waiter, Supplier<T> read) {
     Supplier<List<TableSpec>> sealed =
@@ -199,7 +209,8 @@ final class TableWaits {
 
   /**
    * Polls until no obstacles are left. Now and then it also reports the connections that it waits
-   * for to the search for deadlocks.
+   * for to the search for deadlocks. Such a report does not wait for these connections: it returns
+   * after one search, or throws if this connection must give up to end a deadlock.
    */
   private void await(Supplier<List<TableSpec>> obstacles, Waiter waiter) {
     if (obstacles.get().isEmpty()) {

@@ -124,8 +124,10 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
   public void settle(SettleConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
     var query = ConflictsWire.fromProto(request, requestIds);
     Caller caller = AccessInterceptor.CALLER.get();
+    // If the table needs it, the settler calls this to replay a version with the caller's rights.
     ConflictSettler.Replay defined =
         (id, time, how) -> replays.of(caller.copy()).run(id, time, how);
+    // Settling begins on a read thread, and yields a future of its own, which is unwrapped here.
     CompletableFuture<Outcome<ConflictResult>> result =
         read(
                 query,

@@ -262,6 +262,10 @@ final class OperationStream {
    * Whether the operation's documents have SQL columns instead of stored fields. The two differ
    * because SQL renames, drops and adds columns without rewriting rows. Gateways always exchange
    * stored fields.
+   *
+   * <p>A client gets columns if the stream's opening message or the operation asks for them. They
+   * are also the default once the format level allows it, except for packed documents, which travel
+   * as one encoded byte string.
    */
   private boolean isByColumn(Operation operation) {
     return !isForwarded

@@ -117,6 +117,7 @@ public record FailoverFeature(
   }
 
   private Outcome<UnreceivedWrites> count(CountUnreceivedRequest request) {
+    // The caller's directory is preferred, because this node's may lack the last moves.
     Outcome<Directory> homes =
         request.hasDirectory()
             ? DirectoryWire.fromProto(request.getDirectory())

@@ -69,12 +69,18 @@ final class ScanRelay {
     this.deadline = deadline;
     this.context = pages.context().withCancellation();
     this.region = forwarder.self().region();
+    // Before the first page, this node has just refused the scan itself, and is not asked again.
     if (!pages.hasPages()) {
       asked.add(forwarder.self().node());
     }
   }
 
-  /** Asks the next node after a refusal, or ends the scan. */
+  /**
+   * Asks the next node after a refusal, or ends the scan. If the caller has all its rows, the scan
+   * is complete despite the refusal. A refusal in the middle of a partition goes to the caller,
+   * because another node would read the rest of that partition at another log position. If no node
+   * is left to ask, a refusal that points elsewhere becomes {@code HOME_UNREACHABLE}.
+   */
   void onRefused(Refusal refusal) {
     region = refusal.region().orElse(region);
     if (pages.hasLastPage()) {
@@ -99,7 +105,7 @@ final class ScanRelay {
       case NOT_LEADER, NOT_HOME, NOT_CAUGHT_UP -> true;
       case NO_LEADER, NOT_READY, NOT_CONFIRMED, HOME_UNREACHABLE, NOT_TRUSTED -> true;
       // Right after a page, STALE can just mean that the next partition needs a new stream, which
-      // confirms its leader.
+      // confirms its leader. `asked` is empty exactly then.
       case STALE -> asked.isEmpty();
       default -> false;
     };

@@ -70,8 +70,10 @@ public final class DirectReads implements OwnReplicas {
 
   /**
    * Returns the latest time that all partitions of the leader's answer have closed on this node,
-   * and at least the leader's time. The leader's time alone may be too early: it is that of the
-   * last write, and on a quiet log history may no longer reach back to it.
+   * and at least the leader's time. These partitions are the ones for which the leader has
+   * confirmed that its time covers all acknowledged writes; without any, the result is the leader's
+   * time. The leader's time alone may be too early: it is that of the last write, and on a quiet
+   * log history may no longer reach back to it.
    */
   @Override
   public HlcTimestamp timeAfter(Reply.Rows ofLeader) {
@@ -141,7 +143,8 @@ public final class DirectReads implements OwnReplicas {
 
   /**
    * Runs a read if the replica has closed the time, serves the row as its home, has history back to
-   * that time, and no earlier prepare writes the rows.
+   * that time, and no earlier prepare writes the rows. A prepare up to that time may still commit
+   * at or before it, while a later one can't.
    *
    * @param writers finds the prepares that write the rows
    */
@@ -158,12 +161,16 @@ public final class DirectReads implements OwnReplicas {
     }
     try {
       Optional<HlcTimestamp> floor = reads.findFloor(replica, row.table().id(), at);
+      // A transaction that was just decided has no locks any more, but snapshots have its rows only
+      // once its whole log entry is applied. areDecided checks that, even for no prepares.
       if (floor.isEmpty()
           || Iterables.any(writers.apply(replica.transactions()), each -> !each.at().isAfter(at))
           || !replica.areDecided(List.of())) {
         return Optional.empty();
       }
       Reply.Rows rows = read.from(replica, new SnapshotReads.View(at, floor.get(), Confirmed.NONE));
+      // The region may have been failed over meanwhile. This is checked after the read, because the
+      // process can pause at any point.
       Checks.require(reads.homes().checkFence(new Routes(row.directory())));
       return Optional.of(rows);
     } catch (RefusedException | StoreException e) {

@@ -116,7 +116,13 @@ public final class FormerVersions {
     return rows;
   }
 
-  /** Whether history still has the version that the row's deletion has replaced. */
+  /**
+   * Whether history still has the version that the row's deletion has replaced. The row's newest
+   * version is that deletion. If it is later than the floor, the table can still be read as of just
+   * before it, so the replaced version is there. Also true if the store has no version of the row.
+   *
+   * @param floor the earliest time as of which all rows of the table can be read
+   */
   private boolean isLastKept(StoredKey key, HlcTimestamp floor) {
     return replica.store().newest(key).map(row -> row.time().isAfter(floor)).orElse(true);
   }
@@ -130,7 +136,9 @@ public final class FormerVersions {
     var history = replica.store().history();
     history.forEachFormer(
         table.id(), keys, (key, old) -> add(key, old.record(), requireNonNull(rows.get(key))));
-    // The floor comes last, because the read raises it if it finds a damaged file.
+    // If the floor is later than the start of the window, history lacks a part of the window, and
+    // any row may have had further versions. The floor is read last, because the read above raises
+    // it if it finds a damaged file.
     if (history.floor(table.id()).isAfter(windowStart(table, clock.now()))) {
       rows.values().forEach(row -> row.isComplete = false);
     }
@@ -138,8 +146,10 @@ public final class FormerVersions {
   }
 
   /**
-   * The start of the table's window of history, or the time of its load if that is later. No reader
-   * sees a change that the table has stored before this time.
+   * The start of the table's window of history, or the time of its load if that is later. If that
+   * moment lies within a patch of a staged commit, the result is the patch's start, because a read
+   * as of that moment needs the versions from before the patch. No reader sees a change that the
+   * table has stored before this time.
    */
   public static HlcTimestamp windowStart(TableSpec table, HlcTimestamp now) {
     long millis = Math.max(0, now.millis() - table.attributes().history().toMillis());

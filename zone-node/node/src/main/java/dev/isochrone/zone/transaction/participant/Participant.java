@@ -129,6 +129,8 @@ public final class Participant {
   private Step<Reply> serve(PartitionReplica leader, Call call, TimeLimit deadline)
       throws RefusedException {
     return switch (call) {
+      // A read is refused if this node knows a later patch of the tables than the caller, because
+      // the patched rows may need definitions that the caller lacks.
       case Call.Get get ->
           reads
               .get(leader, get)
@@ -149,6 +151,7 @@ public final class Participant {
       case Call.Write write -> onePhaseCalls.write(leader, write, deadline);
       case Call.Joint joint -> onePhaseCalls.writeJointly(leader, joint, deadline);
       case Call.Draw draw -> sequenceCalls.draw(leader, draw);
+      // Waits for the standbys, and then for the other possible heirs that are within reach.
       case Call.AwaitHeirs await ->
           serve(leader, new Call.AwaitStandbys(await.upTo()), deadline)
               .then(any ->
@@ -185,6 +188,11 @@ public final class Participant {
         .mapRefusal(refusal -> limit.isExpired() ? Refusals.gaveUp(refusal.message()) : refusal);
   }
 
+  /**
+   * Checks that this leader serves the rows and ranges, takes the locks of the written rows in
+   * memory, logs PREPARE, and then validates the reads. It refuses if this region or that of the
+   * primary is failed over.
+   */
   private Step<Reply> prepare(PartitionReplica leader, Call.Prepare prepare, TimeLimit deadline)
       throws RefusedException {
     TransactionCommand.Prepare command = prepare.command();
@@ -223,6 +231,7 @@ public final class Participant {
   private Step<Reply> replicate(PartitionReplica leader, Call.Replicate call, TimeLimit answerBy)
       throws RefusedException {
     LocatedRow row = homes.routes().locate(call.key());
+    // The log has frozen a home version that this node's directory does not have yet.
     if (leader.metadata().parts().freeze().homeVersion() > row.homeVersion()) {
       return Step.refused(Refusals.OTHER_DIRECTORY); // It may name former standbys.
     }
@@ -233,7 +242,8 @@ public final class Participant {
 
   /**
    * Waits until every standby of this region has its versions up to a time, and refuses if one has
-   * not in time.
+   * not in time. It also refuses if the standbys may have changed in a way that their confirmation
+   * does not cover; see {@code bindsNextStandbys}.
    */
   private Step<Reply> awaitStandbys(
       PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
@@ -258,7 +268,8 @@ public final class Participant {
 
   /**
    * Waits for the standbys, and refuses if the region has had a cut since the commit was routed.
-   * After a failback the standbys confirm any time, although that cut may have reverted the commit.
+   * The standbys' answer does not show that: after a failback they confirm any time, although that
+   * cut may have reverted the commit. So the cuts are checked after the wait, whatever its result.
    */
   private Step<Reply> awaitSurvival(
       PartitionReplica leader, Call.AwaitSurvival call, TimeLimit answerBy) {
@@ -287,10 +298,13 @@ public final class Participant {
   }
 
   /**
-   * Whether the standbys' confirmation also holds after any later change of standbys. That is so if
-   * the log has closed the time, and this node knows of no change that the routes lack. Any such
-   * change then freezes this log after the time, and the next standbys must receive that freeze
-   * before they take over.
+   * Whether the standbys' confirmation also holds after any later change of standbys. That needs
+   * three things: the log has closed the time; the log has frozen no home version that this node's
+   * directory lacks; and that directory still has the standbys of {@code routes}.
+   *
+   * <p>So no change that the routes lack has frozen this log yet. Any such change freezes it after
+   * the time. The next standbys must receive that freeze before they take over, and so have all
+   * versions up to the time too.
    */
   private boolean bindsNextStandbys(PartitionReplica leader, Routes routes, HlcTimestamp upTo) {
     PartitionMetadata log = leader.metadata();
@@ -309,7 +323,9 @@ public final class Participant {
 
   /**
    * Logs a step that ends a transaction, releases its locks, and builds the reply of {@code
-   * Call.Conclude}.
+   * Call.Conclude}. If the region may have been failed over meanwhile, a successful COMMIT is
+   * reported as {@code OUTCOME_UNKNOWN}, and a successful DECIDE as {@code Reply.Unknown}; see
+   * {@code isTooLate}.
    */
   private Step<Reply> conclude(
       PartitionReplica leader, TransactionCommand command, Optional<TransactionId> owner) {
@@ -345,9 +361,13 @@ public final class Participant {
   }
 
   /**
-   * Releases the locks and tells how the transaction has ended. If the command found nothing to do,
-   * an earlier one may have ended it. The owner's locks stay unless it has committed, because it
-   * may try again.
+   * Releases the locks and tells how the transaction has ended. If the command found nothing to do
+   * ({@code at} is empty), an earlier one may have ended it, which this replica remembers for a
+   * while. Without either, the reply is {@code Unknown}.
+   *
+   * <p>The locks of the owner are released only if the transaction has committed, because it may
+   * otherwise try again under another id. After any other end, only the locks under the command's
+   * own id go.
    */
   private Reply concluded(
       PartitionReplica leader,
@@ -364,8 +384,9 @@ public final class Participant {
   }
 
   /**
-   * Whether the rows were written although this region may be failed over. No freeze refuses a
-   * decision, so its rows can reach the heir too late.
+   * Whether the command has succeeded although this region may be failed over: the directory says
+   * so, or the region's lease no longer rules it out. No freeze refuses a decision, so its rows can
+   * reach the heir too late.
    */
   private boolean isTooLate(Reply reply) {
     Routes routes = homes.routes();

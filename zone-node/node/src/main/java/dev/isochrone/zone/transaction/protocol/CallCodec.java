@@ -256,7 +256,7 @@ public final class CallCodec {
     return in.remaining() == 0 ? Optional.empty() : Optional.of(field.read(in));
   }
 
-  /** A last time is absent if it is MIN. */
+  /** Writes a time as an optional last field, which is left out if the time is MIN. */
   private static void writeLast(ByteWriter out, HlcTimestamp time) {
     if (time.isAfter(HlcTimestamp.MIN)) {
       out.hlc(time);
@@ -309,6 +309,8 @@ public final class CallCodec {
 
   private static void write(ByteWriter out, Call.Prepare prepare) {
     rangeReads(out.raw(prepare.command().encode()), prepare.ranges());
+    // The last three fields are written together, or left out if all have their defaults: the owner
+    // is the command's own transaction, no row is unchecked, and no time is awaited.
     if (!prepare.owner().equals(prepare.command().id())
         || !prepare.unchecked().isEmpty()
         || prepare.awaited().isAfter(HlcTimestamp.MIN)) {
@@ -320,6 +322,8 @@ public final class CallCodec {
 
   private static void write(ByteWriter out, Call.Scan scan) {
     write(write(out, scan.range()).u32(scan.rowsMax()), scan.moment());
+    // The direction and the limit of bytes are left out if both have their defaults, which the
+    // short constructor sets.
     if (!scan.equals(new Call.Scan(scan.range(), scan.rowsMax(), scan.moment()))) {
       out.u8(scan.direction() == ScanDirection.ASCENDING ? 0 : 1).u32(scan.bytesMax());
     }

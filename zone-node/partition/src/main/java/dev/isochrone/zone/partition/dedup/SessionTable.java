@@ -207,7 +207,9 @@ public final class SessionTable {
 
   /**
    * Stores the result of a write that {@link #isFresh} has admitted, even if the table has reached
-   * a limit since. It stores nothing only if {@link #check} refuses that sequence for good.
+   * a limit since. It stores nothing only if {@link #check} refuses that sequence for good, so that
+   * a repetition needs no result: the session is unknown and too old to be created, or the sequence
+   * is below the floor.
    */
   public void recordAdmitted(SessionSequence write, CachedResult result, HlcTimestamp at) {
     Session found = findLive(write.session(), at);
@@ -256,8 +258,9 @@ public final class SessionTable {
   }
 
   /**
-   * Adds the results that a session has in a partition that merges into this one. A session that
-   * may have ended here does not begin again, because its results are gone.
+   * Adds the results that a session has in a partition that merges into this one. If this partition
+   * does not have the session, it adopts it, unless the session is old. An old one may have ended
+   * here, and must not begin again, because its results are gone.
    */
   public void join(SessionRecord other, HlcTimestamp at) {
     Session session = findLive(other.id(), at);
@@ -407,6 +410,11 @@ public final class SessionTable {
     return session;
   }
 
+  /**
+   * Marks a session as used by the entry with this time. Entries have different times, so the
+   * session joins {@code usedByEntry} once for each entry. A new or adopted session starts with the
+   * last use MIN, so that it joins too.
+   */
   private void markUsed(Session session, HlcTimestamp at) {
     if (!session.lastUse.equals(at)) {
       session.lastUse = at;

@@ -109,6 +109,11 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
                 refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
   }
 
+  /**
+   * Reads a page. It walks the tables in the order of their ids, and in each the query's slots from
+   * the query's key on. The page has the rows that the asker may lack and stores. It ends before
+   * the first row at which a limit is reached and {@code endAt} allows an end.
+   */
   private static Outcome<RestorePage> read(PartitionStore store, Directory directory, Query query) {
     try (StoreSnapshot snapshot = store.snapshot()) {
       PartitionMetadata metadata = snapshot.metadata();
@@ -129,8 +134,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
-        // The asker is outside the residency domain of these rows. It gets some only during a
-        // relocation.
+        // The asker is "abroad" if it is outside the residency domain of this region's rows of the
+        // table. It then gets rows only while a relocation sends changes of the table to its other
+        // holders.
         boolean isAbroad = !directory.mayHold(table, own, query.asker());
         if (isAbroad && directory.relocation(table).filter(Relocation::isSending).isEmpty()) {
           continue;
@@ -228,7 +234,12 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
         || store.conflicts().hasAny(row.key());
   }
 
-  /** Whether the asker stores this row, or will by a relocation. */
+  /**
+   * Whether the asker stores this row, or will by a relocation. In a table that was never
+   * relocated, it does if all regions have copies, or if it is a holder for the row's home.
+   * Otherwise it does unless the row is "foreign" there, that is, the asker is no holder of it; and
+   * then still if a relocation is sending it the row.
+   */
   private static boolean isHeld(StoredKey key, TableSpec table, Directory directory, Region asker) {
     if (table.isRelocated()) {
       return !directory.isForeign(table, key, asker) || directory.relocatesTo(table, key, asker);

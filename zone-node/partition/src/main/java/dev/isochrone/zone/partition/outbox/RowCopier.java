@@ -80,8 +80,9 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
   }
 
   /**
-   * Appends a row and its decided records for all peers. Without a relocation, a row is left out
-   * unless this version is its newest, because a later version is sent anyway.
+   * Appends a row and its conflict records for all peers, except the undecided records of a
+   * multi-master row. Without a relocation, the row is left out unless this version is its newest,
+   * because a later version is sent anyway.
    */
   public void handOver(RowKey version) {
     StoredKey key = version.key();
@@ -96,7 +97,8 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
   }
 
   /**
-   * Appends a row of a partition that merges into this one, if a copy of all rows would have it.
+   * Appends a row of a partition that merges into this one, if a copy of all rows would have it:
+   * the row is multi-master, was written by this region or a departed one, or may have moved.
    */
   public void inherit(StoredKey key, StoredRow row) {
     Origin writer = row.version().stamp().origin();
@@ -118,6 +120,11 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
     }
   }
 
+  /**
+   * The changes that a copy of all rows has for one row, with its conflict records. A version that
+   * this region has written to a row with a home goes as an ordinary change. Any other goes as a
+   * {@code COPY}, the kind that may carry versions of other regions.
+   */
   private List<Change> copied(StoredKey key, StoredRow row) {
     List<Change> changes = new ArrayList<>();
     Origin writer = row.version().stamp().origin();
@@ -132,6 +139,10 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
     return changes;
   }
 
+  /**
+   * The changes that a copy of all rows has for one conflict record. Unless every region sends the
+   * record, only the region that wrote the lost version does.
+   */
   private List<Change> copied(ConflictRecord conflict) {
     if (isSentByAll(conflict)) {
       return List.of(Change.conflictCopy(1, conflict));
@@ -145,6 +156,11 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
         : List.of(recorded);
   }
 
+  /**
+   * The changes that a relay has for one row: the row itself if one of its versions is from a
+   * departed region and may not have reached all regions, and the conflict records that every
+   * region sends.
+   */
   private List<Change> relayed(StoredKey key, StoredRow row) {
     List<Change> changes = new ArrayList<>();
     Set<Stamp> versions =
@@ -162,6 +178,10 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
     return changes;
   }
 
+  /**
+   * The row's newest version; empty also if its table is unknown or dropped, or its slot belongs to
+   * another partition.
+   */
   private Optional<StoredRow> newest(StoredKey key) {
     return rules
         .forRow(key)
@@ -178,7 +198,9 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, ApplyContext 
 
   /**
    * Whether every region sends this record, and not only the region of the lost version, because
-   * that region may lack the record or be unable to send it.
+   * that region may lack the record or be unable to send it. That is so for a late write, whose
+   * record the heir has made; for a record that an operator has settled; and for a decided record
+   * whose region has departed, or whose row may have left that region by a relocation.
    */
   private boolean isSentByAll(ConflictRecord conflict) {
     return conflict.arrivedLate().isPresent()

@@ -75,10 +75,12 @@ final class GroupCommit {
   }
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
+  /** A shared batch below this size is small; see {@code submitShared}. */
   private static final int SMALL_BYTES = 2 << 10;
 
   private final Limits limits;
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
+  /** Supplies the command that each new entry must begin with, if there is one. */
   private final Supplier<Optional<Command>> first;
 
   @GuardedBy("this") private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
@@ -98,6 +100,7 @@ final class GroupCommit {
 
   @GuardedBy("this") private boolean closeRequested;
 
+  /** The calls of {@code pump} that no round has handled yet; 0 while no thread is pumping. */
   private final AtomicInteger pumpRequests = new AtomicInteger();
   private final ResponseBatch responseBatch;
   private final Runnable pump = this::pump;
@@ -234,6 +237,8 @@ final class GroupCommit {
       closeRequested = false;
       return countInFlight(new ProposalBatch(commands));
     }
+    // A second entry waits until the queue has as many commands as the last entry, or enough bytes
+    // to fill an entry.
     if (inFlight > 0 && queue.size() < lastEntryCommands && queuedBytes < limits.entryBytesMax()) {
       return null;
     }
@@ -252,6 +257,7 @@ final class GroupCommit {
       queue.remove();
       queuedBytes -= bytes;
     }
+    // The command from `first` alone is not worth an entry.
     return commands.size() == leading ? null : countInFlight(new ProposalBatch(commands));
   }
 

@@ -460,6 +460,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         command instanceof LossCommand.Restore || command instanceof TransactionCommand.Revert
             ? checkSpace(/* freesSpace= */ false)
             : Optional.empty();
+    // A step of a split or merge need not wait for the preamble: a child gets its identity, which
+    // is part of the preamble, only from these steps.
     Optional<Refusal> refusal =
         full.or(() ->
             isReadyForWrites() || command instanceof SlotCommand.Split
@@ -585,6 +587,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   public CompletableFuture<ApplyResult> prepare(
       TransactionCommand.Part prepare, TimeLimit deadline) {
     boolean freesSpace = prepare.mutations().stream().allMatch(each -> each.document().isEmpty());
+    // The pause covers the time before the directory has the split or merge. From then on the plan
+    // says that slots must be given away, until the log has done so.
     Optional<Refusal> refusal =
         !preparePause.isExpired() || splitPlan().isGiveDue(metadata())
             ? Optional.of(OwnSlots.SPLITTING)
@@ -613,6 +617,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
                 refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
   }
 
+  /**
+   * Waits for the open prepares to be decided. If they are, the pause starts anew, so that the
+   * directory has its full time to begin the split or merge. If not, the pause ends at once.
+   */
   private CompletableFuture<Optional<Refusal>> awaitNoPrepares() {
     return stateMachine
         .lockWaits()
@@ -726,8 +734,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Whether the outbox, a loss, a relay, a copy or a start needs work. The replica must then stay
-   * awake, because such work can wait for other regions, or read for long, without a log entry.
+   * Whether the replica has work that concerns its peers: the outbox has changes that are not
+   * trimmed yet, the partition has a loss, it relays a departed region's last versions, a peer gets
+   * a copy of all rows, or a start is being checked. The replica must then stay awake, because such
+   * work can wait for other regions, or read for long, without a log entry.
    */
   private boolean hasWorkForPeers() {
     PartitionMetadata metadata = metadata();
@@ -757,6 +767,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     missing.stream()
         .filter(command -> mayGive || !(command instanceof SlotCommand.Split))
         .forEach(commit::submitAndForget);
+    // A partition that is far behind the other partitions of its shared log needs an entry, or that
+    // log could not be purged. The wait after a start counts in the log's time, which only entries
+    // advance.
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {
       commit.proposeClose();
     } else if (stateMachine.peerWaits().awaitsResolved()) {
@@ -776,10 +789,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    * Whether another partition's entry has closed a time for this leader, too. That is so if both
    * partitions share a log that this node leads.
    *
-   * <p>It is safe because times grow along a shared log, so this partition's next entry gets a
-   * later time, also under a new leader. No replica's state of this partition is further than the
-   * partition's last entry. So each replica has replayed the later entries of the log, and its
-   * clock has passed their times. That ends when the partition leaves the log; see {@link
+   * <p>It is safe if this partition's next entry gets a later time, also under a new leader. Times
+   * grow along a shared log, as long as each replica's clock has passed the times of the entries
+   * before. No replica's state of this partition is further than the partition's last entry. So
+   * each replica has replayed the later entries of the log, including the other partition's, and
+   * its clock has passed their times. That ends when the partition leaves the log; see {@link
    * #takeTimeOfLog}.
    */
   public boolean isClosedBy(PartitionReplica other, HlcTimestamp time) {
@@ -853,7 +867,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
             Refusal.later(RefusalCode.NOT_READY, "the partition is not ready yet", RETRY_AFTER));
   }
 
-  /** Why a split or merge waits for other regions; its rows are unavailable meanwhile. */
+  /**
+   * Why a split or merge waits for other regions; its rows are unavailable meanwhile. Empty unless
+   * the log has yet to give slots away. It then waits for a peer that has not verified the start,
+   * or for a transaction that has long been undecided.
+   */
   public Optional<Refusal> checkGive() {
     return startCheck()
         .filter(any -> splitPlan().isGiveDue(metadata()))
@@ -861,7 +879,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .or(() -> splitPlan().isGiveDue(metadata()) ? checkDecided() : Optional.empty());
   }
 
-  /** Whether the log can't give slots away until other regions answer. Followers know that, too. */
+  /**
+   * Whether the log can't give slots away until other regions answer: it has a loss, an unverified
+   * start, or a transaction that has long been undecided. Unlike {@code checkGive}, this uses only
+   * the logged state, so followers know it too.
+   */
   public boolean isGiveHeldUp() {
     PartitionMetadata metadata = metadata();
     return splitPlan().isGiveDue(metadata)
@@ -907,10 +929,16 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * Refuses a peer's changes during the wait after a start, and without disk space. A starting log
-   * promises its peers no time, so no peer could show later that the log has lost the changes that
-   * it took meanwhile. Late changes wait until the start is verified: they make the heir rewrite
-   * rows, and on older disks those rewrites would replace the lost versions.
+   * Refuses a peer's changes during the limited wait after a start, and without disk space. A batch
+   * without changes always passes.
+   *
+   * <p>A peer detects a loss by a time that the log has once closed. A starting log promises its
+   * peers no time, so no peer could show later that the log has lost the changes that it took
+   * meanwhile.
+   *
+   * <p>Late changes, which a failed region wrote before its failover, wait until all peers have
+   * verified the start, however long that takes. They make the heir rewrite rows, and on older
+   * disks those rewrites would replace the lost versions.
    */
   private Optional<Refusal> checkChanges(RowCommand.Remote remote) {
     List<Change> changes = remote.batch().changes();
@@ -950,9 +978,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /**
-   * The check of the last start; empty if none is due, or if a loss is known and needs no more
-   * proof. A region that is leaving the cluster waits for no peer, because its links verify
-   * nothing.
+   * The check of the last start. Empty if none is due, if the format level has no such checks, if
+   * the log has no identity yet, or if a loss is known and needs no more proof. A region that is
+   * leaving the cluster waits for no peer, because its links verify nothing.
    */
   private Optional<StartCheck> startCheck() {
     TimeGaps gaps = timeGaps();
@@ -996,6 +1024,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return metadata().isDeparting() ? Optional.of(DepartureRefusals.HOME_MOVING) : Optional.empty();
   }
 
+  /**
+   * Refuses if the disk is full, or the store takes no more until it has flushed. A command that
+   * frees space, such as a deletion, may use a full disk until that has no room even for log
+   * entries.
+   */
   private Optional<Refusal> checkSpace(boolean freesSpace) {
     if (freesSpace ? disk.isExhausted() : disk.isFull()) {
       return Optional.of(freesSpace ? DISK_EXHAUSTED : DISK_FULL);

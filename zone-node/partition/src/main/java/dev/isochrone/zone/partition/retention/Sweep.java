@@ -134,6 +134,8 @@ final class Sweep {
       }
       finishRemoval();
     }
+    // No extra step while a slice still waits for other regions, between two passes, or before the
+    // removals have earned the reads of a whole slice.
     if (waiting != null || place.isEmpty() || readsEarned < Slice.READ_MAX) {
       return false;
     }
@@ -185,6 +187,11 @@ final class Sweep {
     place = nextTable(0);
   }
 
+  /**
+   * The start of the first table with this id or a higher one that the pass must read; empty at the
+   * end of the pass. If the partition is unchanged, that is only a table in which the last full
+   * pass has found something that can expire.
+   */
   private Optional<Slice.Place> nextTable(int from) {
     return Streams.stream(SharedMap.copyOf(replica.metadata().parts().rules()).from(from))
         .map(Map.Entry::getValue)

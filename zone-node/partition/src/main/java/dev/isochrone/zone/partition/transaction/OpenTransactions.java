@@ -210,7 +210,9 @@ public final class OpenTransactions {
 
   /**
    * Whether these prepares are decided, and snapshots of the store have the rows of all decisions.
-   * A snapshot has the rows of a log entry only once all of that entry is applied.
+   * A decision removes its locks in the middle of a log entry, but a snapshot has the rows of an
+   * entry only once all of that entry is applied. So the last decision must also be no later than
+   * {@code applied}. Otherwise a reader could find no lock, and still read the old rows.
    *
    * @param applied the time of the last log entry that is completely applied
    */
@@ -242,13 +244,20 @@ public final class OpenTransactions {
     return List.copyOf(distinct.values());
   }
 
-  /** The prepares that keep others from deleting the row. */
+  /**
+   * The prepares that keep others from deleting the row or changing its key: those of {@code
+   * lockingVersion}, and those with a {@code KEY_CHECK} of the row.
+   */
   public List<Prepared> locking(StoredKey key) {
     List<Prepared> children = keyReaders.get(key);
     return children == null ? lockingVersion(key) : concat(children, lockingVersion(key));
   }
 
-  /** The prepares that keep others from any write of the row. */
+  /**
+   * The prepares that keep others from any write of the row: those that write it, check it (other
+   * than by a {@code KEY_CHECK}), or have locked a range that contains it. The bounds of a range
+   * are keys either with or without a slot, so both forms of the key are tried.
+   */
   public List<Prepared> lockingVersion(StoredKey key) {
     if (byId.isEmpty()) {
       return List.of();
@@ -263,7 +272,12 @@ public final class OpenTransactions {
     return locking;
   }
 
-  /** The prepares whose locks keep the mutation from being applied. */
+  /**
+   * The prepares whose locks keep the mutation from being applied. A check waits only for the row's
+   * writer, and a {@code KEY_CHECK} only if that writer deletes the row or changes its key. A write
+   * waits for the locks of {@code lockingVersion}, and for {@code KEY_CHECK}s too if it removes the
+   * key.
+   */
   public List<Prepared> blocking(Mutation mutation) {
     StoredKey key = mutation.key();
     if (mutation.isCheck()) {

@@ -147,8 +147,12 @@ public final class TransactionHandler {
   }
 
   /**
-   * Checks that a range may be locked. It does not check the range's rows, because apply never
-   * scans. The leader compares them once the range is locked.
+   * Checks that a range may be locked. It may not if this region is departing, if a directory from
+   * before the last freeze has routed it, if another transaction has prepared a write in it, or if
+   * the partition has given some of its slots away.
+   *
+   * <p>It does not check the range's rows, because apply never scans. The leader compares them once
+   * the range is locked.
    */
   private Optional<Refusal> validate(TransactionId id, LockedRange range) {
     PartitionMetadata now = state.current();
@@ -183,7 +187,9 @@ public final class TransactionHandler {
 
   /**
    * Refuses an intent that the cut of a failover could miss. A cut looks for intents only once,
-   * after its freeze, and only in the partition that has their rows.
+   * after its freeze, and only in the partition that has their rows. So an intent that was routed
+   * before the last freeze may come too late, and one with rows of other slots would be in the
+   * wrong partition. A region that is departing takes no intents either.
    */
   private Optional<Refusal> validate(TransactionCommand.Intent intent) {
     if (state.current().isDeparting()) {
@@ -202,6 +208,12 @@ public final class TransactionHandler {
    * Records that a transaction has committed, and writes its rows, unless this is a primary that
    * must first wait for its deputy. Returns the time of the verdict's command. Returns NOTED if the
    * transaction is not prepared and has no verdict, or if a deputy has a promise.
+   *
+   * <p>The primary must have exactly {@code commit.parts()} prepares; with fewer, an abort has
+   * removed some. That number counts only the primary's prepares, so the deputy requires just one.
+   *
+   * <p>The command must be later than {@code commit.after()}, which at the primary is the latest
+   * time of all prepares, and at the deputy the commit time.
    */
   ApplyResult commit(TransactionCommand.Commit commit) {
     Optional<OpenTransactions.Verdict> earlier = open.verdict(commit.id());
@@ -209,7 +221,9 @@ public final class TransactionHandler {
       return new ApplyResult.At(earlier.get().at());
     }
     int parts = open.prepares(commit.id()).size();
-    // The partition into which a deputy has merged answers for its verdict, but decides nothing.
+    // A partition into which the deputy has merged gets the deputy's commands. It has answered
+    // above if it has adopted the verdict. But it is not the deputy that the command names, and
+    // must not commit in its place.
     boolean isDeputy =
         commit.deciders().deputy().equals(state.identity().map(PartitionIdentity::self));
     if (commit.isForDeputy() ? parts == 0 || !isDeputy : parts != commit.parts()) {
@@ -233,12 +247,14 @@ public final class TransactionHandler {
 
   /** Returns the time of the versions, or NOTED if the transaction is not prepared. */
   ApplyResult decide(TransactionCommand.Decide decide) {
-    // An abort for lack of a coordinator can arrive after that coordinator's COMMIT.
+    // A decision without a commit time is an abort. An abort for lack of a coordinator can arrive
+    // after that coordinator's COMMIT, and the verdict then wins.
     boolean isOverruled = decide.committedAt().isEmpty() && open.verdict(decide.id()).isPresent();
     if (isOverruled || open.prepares(decide.id()).isEmpty()) {
       return ApplyResult.Acknowledged.NOTED;
     }
-    // The next writer of these rows must get a later time than this transaction.
+    // A commit is refused until this log's time has passed the commit time, because the next writer
+    // of these rows must get a later time than this transaction.
     return decide.committedAt().filter(time -> !state.commandAt().isAfter(time)).isPresent()
         ? new ApplyResult.Refused(CLOCK_BEHIND)
         : end(decide.id(), decide.committedAt());
@@ -256,6 +272,11 @@ public final class TransactionHandler {
     }
   }
 
+  /**
+   * Stores a promise, unless the partition has one, or has written the transaction's rows: it then
+   * has a verdict, and no prepares. A primary that waits for its deputy still has its prepares
+   * beside the verdict, and so stores the promise.
+   */
   ApplyResult promise(TransactionCommand.Promise promise) {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();

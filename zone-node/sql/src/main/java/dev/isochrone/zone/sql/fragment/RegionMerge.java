@@ -96,6 +96,8 @@ final class RegionMerge {
     List<List<Piece>> round =
         all.subList(0, Math.min(all.size(), moment.isFirst() ? 1 : PAGES_MAX));
     rest = Lists.newArrayList(Iterables.concat(all.subList(round.size(), all.size())));
+    // Step.all would end with the first refusal. Each page's outcome is wrapped as a value, so that
+    // the other pages still count.
     return Step.all(
             round.stream()
                 .map(pieces -> new Step<>(page(pieces).future().thenApply(Outcome::done))))
@@ -122,6 +124,15 @@ final class RegionMerge {
         .map(Reply.Computed.class::cast);
   }
 
+  /**
+   * Collects the pages of a round, and replies or begins the next round. A page that was refused,
+   * or for which the reply has no room, goes back into the rest. The call is refused only if no
+   * page has succeeded in any round. Otherwise a refusal just ends the rounds, and the caller gets
+   * the pages so far.
+   *
+   * <p>A call of the scope {@code ROUND}, which comes from this region, gets the outputs of one
+   * round as they are. For the scope {@code ROUNDS}, the outputs are merged after each round.
+   */
   private Step<Reply> afterRound(List<List<Piece>> round, List<Outcome<Reply.Computed>> replies) {
     Optional<Refusal> failure = Optional.empty();
     for (int i = 0; i < round.size(); i++) {
@@ -170,6 +181,7 @@ final class RegionMerge {
             page.covered(),
             List.of(),
             List.of()));
+    // The first page of a snapshot's first read has chosen the moment. Later pages ask for it.
     moment = moment.isFirst() ? new Call.Moment(page.at(), Covers.PARTITION) : moment;
   }
 
@@ -191,9 +203,14 @@ final class RegionMerge {
   }
 
   /**
-   * Combines the pages. Each has digests of the rows that it has read ({@code covered}), by which
-   * the commit checks that they are unchanged. A transaction that has read too many rows does not
-   * validate them, so their digests need not travel.
+   * Combines the pages. The rows of a page were the same from its {@code since} until its {@code
+   * at}, so all pages together are valid from the latest {@code since} until the earliest {@code
+   * at}. {@code confirmed} comes from the first page, because only a snapshot's first read, which
+   * runs alone, asks its leader for a confirmation.
+   *
+   * <p>Each page has digests of the rows that it has read ({@code covered}), by which the commit
+   * checks that they are unchanged. A transaction that has read too many rows does not validate
+   * them, so their digests need not travel.
    */
   private Reply reply() {
     long rowsRead = rowsRead();

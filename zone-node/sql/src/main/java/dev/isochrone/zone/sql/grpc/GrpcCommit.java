@@ -222,6 +222,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     checkOpen();
     calls.probe(change, closed.keySet(), waiter);
     boolean hasPatches = roles.contains(LoadState.Role.PATCH);
+    // The next step needs a fence that has ended. A commit with hidden tables but no patches seals
+    // first, because it publishes next. Any other commit needs an empty "stage" if it has no fence,
+    // which the number 0 stands for: a "stage" begins a fence only if it neither reopens nor
+    // creates tables.
     if (!hasPatches && !roles.isEmpty()) {
       prepare(seal());
     } else if (last.getFence() == 0) {
@@ -248,8 +252,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
 
   /**
    * Handles a refused decision: returns if the commit is decided nevertheless, and throws
-   * otherwise. An attempt whose answer was lost may still be on its way, so this sends a rollback,
-   * whose answer tells the outcome.
+   * otherwise. An attempt whose answer was lost may still be on its way, so this sends a rollback.
+   * A rollback does nothing to a decided commit, so the phase in its answer tells the outcome. If
+   * the phase is neither "rolled back" nor one after the decision, for example because the rollback
+   * got no answer either, the outcome is unknown.
    */
   private void requireDecidedDespite(Refusal refusal) {
     // Another commit is in the way. This one stays open, and the caller may repeat the step.
@@ -290,6 +296,8 @@ final class GrpcCommit implements DirectoryChanges.Commit {
           if (++failures == FAILURES_MAX) {
             throw e;
           }
+          // A request without an action only renews the commit. Its answer updates `last`, so that
+          // the loop goes on from the present phase.
           var _ = SqlErrors.valueOf(send(request()));
         }
       }
@@ -382,7 +390,8 @@ final class GrpcCommit implements DirectoryChanges.Commit {
 
   /**
    * Returns when the commit's fence has ended, or the commit itself. In the second case the answer
-   * has no time of a fence, and {@code failure} is set.
+   * has no time of a fence, and {@code failure} is set. It repeats the request while the answer
+   * names something that the fence waits for, and throws if that lasts until the limit.
    */
   private void awaitFence(StepCommitRequest.Builder request, TimeLimit limit, Waiter patient) {
     if (!last.getWaitsFor().isEmpty()) {
@@ -425,6 +434,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     return outcome;
   }
 
+  /**
+   * A request without an action, which by itself renews the commit and asks whether its fence has
+   * ended. It names the step and the fence of the last answer, on which an action builds.
+   */
   private StepCommitRequest.Builder request() {
     return StepCommitRequest.newBuilder()
         .setClusterId(calls.node().cluster().hex())

@@ -246,7 +246,13 @@ public final class HistoryLog {
     losses.onLateVersion(late, at);
   }
 
-  /** Apply thread: ends a log entry, after which the partition has this metadata. */
+  /**
+   * Apply thread: ends a log entry, after which the partition has this metadata.
+   *
+   * <p>After a restart, history can be ahead of the store, and the log then replays entries that
+   * history has seen. Normally that replay arrives at {@code seen}. If it meets another entry
+   * instead, the log has lost entries whose versions history has, and all history is dropped.
+   */
   public synchronized void endEntry(PartitionMetadata next) {
     PartitionMetadata before = applied;
     boolean wasReplaying = isReplaying();
@@ -262,8 +268,10 @@ public final class HistoryLog {
       LOG.warn("history begins anew, because it has entries that the log has lost");
       tableIds().forEach(id -> raiseFloor(id, latest(id).max(next.time().last())));
     } else {
-      // The first metadata of a split's child has its parent's departures of regions. They raise no
-      // floor here, because their floors come with the parent's history.
+      // A region's departure that reaches its next stage can raise floors to the present time. But
+      // the first metadata of a split's child has its parent's departures, which only look new.
+      // They raise no floor here, because their floors come with the parent's history, whether that
+      // is inherited or copied. So they get the time MIN.
       boolean isChild = before.identity().isEmpty() && (isInherited || !gaps.isEmpty());
       HlcTimestamp at = isChild ? HlcTimestamp.MIN : next.time().last();
       for (Departure departure : next.parts().departures().byOrigin().values()) {
@@ -275,7 +283,11 @@ public final class HistoryLog {
     }
   }
 
-  /** Whether apply is repeating log entries that history had seen before a restart. */
+  /**
+   * Whether apply is repeating log entries that history had seen before a restart: {@code seen} is
+   * later than the last applied entry, and a log that ends at {@code seen} can contain that entry,
+   * by its term and index.
+   */
   @GuardedBy("this") private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
@@ -317,6 +329,8 @@ public final class HistoryLog {
     sync();
     synchronized (this) {
       tables.values().forEach(table -> table.active = null);
+      // A segment that the parent has inherited itself already hides some slots. The child's link
+      // to it hides both sets. The map computes each such union once.
       Map<SlotSet, SlotSet> unions = new HashMap<>();
       SortedMap<Integer, Series> all = manifest().tables();
       all.replaceAll((id, series) ->
@@ -361,12 +375,18 @@ public final class HistoryLog {
     bufferedBytes = 0;
     isInherited = false;
     gaps.clear();
+    // Reads before the installed state's time are refused, and a replica that has reached this time
+    // has the missing history.
     gaps.add(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
   }
 
   /**
    * Apply thread: from this time on, the partition has the rows of a split or merge. That opens a
-   * gap, unless the history of these rows was inherited.
+   * gap, unless a split's child has inherited their history. A merge always opens one. A replayed
+   * entry opens none, because the manifest already has the copied history, or floors in its place.
+   *
+   * <p>Reads before {@code at} are refused until the gap is closed. A replica of the giver has the
+   * missing history once it has reached the time at which it gave the rows away.
    */
   public synchronized void onSlotsTaken(SplitProgress.SlotTransfer transfer, HlcTimestamp at) {
     if (!isReplaying() && (transfer.isMerge() || !isInherited)) {
@@ -382,12 +402,16 @@ public final class HistoryLog {
     return gaps.isEmpty() || !keepsAnyHistory() ? List.of() : List.copyOf(gaps);
   }
 
-  /** The gap to close next. */
+  /** The gap to close next: the first of {@code gaps()}. */
   public Optional<Gap> gap() {
     return gaps().stream().findFirst();
   }
 
-  /** Ends a gap, unless an install has replaced it. The source of its copy had these floors. */
+  /**
+   * Ends a gap, unless an install has replaced it. The source of its copy had these floors, and
+   * they become this replica's. But none rises above the gap's end, because this replica has
+   * recorded the later history itself.
+   */
   synchronized void closeGap(Gap closed, Map<Integer, HlcTimestamp> floors) {
     if (gaps.remove(closed)) {
       floors.forEach((id, floor) -> raiseFloor(id, floor.min(closed.upTo())));
@@ -436,7 +460,8 @@ public final class HistoryLog {
     synchronized (this) {
       Series series = table(draft.segment.tableId()).series;
       // The block is useless if the log was closed, the floor has moved or the segment was dropped
-      // during the encoding.
+      // during the encoding. A new segment, with no bytes yet, is not in the series, and can't have
+      // been dropped.
       boolean isOutdated =
           isClosed
               || !series.floor().equals(draft.floor)
@@ -627,6 +652,8 @@ public final class HistoryLog {
         abandonGap(gaps.get(0));
       }
       nextExpiryMillis = Long.MAX_VALUE;
+      // While a gap is open, the tables without entries count too: one without a window then gets
+      // the gap's end as its floor.
       for (int id : gaps.isEmpty() ? idsWithEntries() : tableIds()) {
         long windowMillis = config.windows().apply(id).toMillis();
         HlcTimestamp begin =
@@ -664,7 +691,10 @@ public final class HistoryLog {
     raiseFloor(tableId, latest(tableId));
   }
 
-  /** The size of each table's history that {@link #evict} can shorten. */
+  /**
+   * The size of each table's history that {@link #evict} can shorten. That needs a later change
+   * than those of the oldest segment, so that dropping this segment leaves some history.
+   */
   public synchronized SortedMap<Integer, Long> evictable() {
     SortedMap<Integer, Long> sizes = new TreeMap<>();
     tables.forEach((id, table) -> {
@@ -726,6 +756,11 @@ public final class HistoryLog {
     return floor(tableId, HlcTimestamp.MAX);
   }
 
+  /**
+   * The table's floor, raised to the end of each gap that concerns the rows which the partition had
+   * at the time {@code heldAt} of its log; MAX for all its rows. The gap of a later split or merge
+   * does not count, because it concerns only the rows that came with it.
+   */
   private synchronized HlcTimestamp floor(int tableId, HlcTimestamp heldAt) {
     losses.decideLateVersions(tableId);
     HlcTimestamp floor = table(tableId).series.floor();

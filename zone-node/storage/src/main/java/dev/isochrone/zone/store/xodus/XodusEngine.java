@@ -57,8 +57,9 @@ public final class XodusEngine implements FileEngine {
   private volatile Map<ColumnFamily, Store> stores;
 
   /**
-   * The number of open snapshots. The sign bit means that the engine is closing and opens no
-   * further ones.
+   * The number of open snapshots. The sign bit, {@code CLOSING}, means that the engine is closing
+   * and opens no further ones. So a negative value means "closing", and exactly {@code CLOSING}
+   * means that the last snapshot is closed too.
    */
   private final AtomicInteger gate = new AtomicInteger();
 
@@ -227,8 +228,9 @@ public final class XodusEngine implements FileEngine {
     refusesWrites = true;
     cleanerPace.setAwaited(true);
     try {
-      // The step slows the write down. Skip it while the cleaner has work: all engines share one
-      // cleaner thread, which would wait for this transaction.
+      // The step is the caller's way to slow the write down: it runs after each piece of work, and
+      // may block. Skip it while the cleaner has work: all engines share one cleaner thread, which
+      // would wait for this transaction.
       Runnable pace = usage.needsCleaning() ? () -> {} : step;
       Map<ColumnFamily, Store> now =
           environment.computeInExclusiveTransaction(transaction -> apply(batch, transaction, pace));
@@ -296,7 +298,8 @@ public final class XodusEngine implements FileEngine {
   /**
    * Lets the caller copy the files while they don't change. It holds an exclusive transaction,
    * which keeps the cleaner from writing. Files that the cleaner deletes meanwhile contain no live
-   * data.
+   * data. The copier gets the last file separately, because Xodus later appends to it; the other
+   * files are never written again.
    */
   @Override
   public synchronized void withFrozenFiles(FilesCopy copier) throws IOException {
