@@ -136,6 +136,7 @@ public final class Encryption {
               .filter(node -> node.version() < version && !without.contains(node.id().name()))
               .map(node -> (node.id() + " " + node.problem()).strip())
               .toList();
+      // The asked node must itself know the new version, and not only list no node as behind.
       if (behind.isEmpty() && status.version() >= version) {
         return new Answer(before.node(), status);
       } else if (deadline.isExpired()) {
@@ -160,6 +161,8 @@ public final class Encryption {
       try {
         return new Answer(node, status(region, node));
       } catch (RefusedException e) {
+        // Another node is tried unless the refusal is permanent. NOT_SUPPORTED is permanent, but
+        // counts as an answer of this node alone.
         boolean mayDiffer =
             e.refusal().kind() != RefusalKind.NEVER
                 || e.refusal().code() == RefusalCode.NOT_SUPPORTED;

@@ -113,6 +113,9 @@ public final class Failovers {
     FailoverSurvey survey = survey(order);
     FailoverPreview preview = preview(survey);
     List<NodeEntry> nodes = answering(survey.nodes(), order.region());
+    // The request expects the heirs of the preview, and is refused if they have changed. It also
+    // names the home version of the plan, so it has no effect once the region is failed over. The
+    // loop can therefore repeat it while the region's lease runs out.
     FailoverRequest request =
         new FailoverRequest(
             survey.plan().withHeirs(order),
@@ -124,8 +127,10 @@ public final class Failovers {
       plan = send(request, nodes);
     }
     awaitHomes(nodes, plan.homeVersion());
-    // If the home version has risen by more than this failover, rows may have left the region since
-    // the survey. They lose what their new homes lack, so the preview is made again.
+    // This failover raises the home version by one, or to FIRST if it is the first change of homes.
+    // If the version has risen by more, rows may have left the region since the survey. They lose
+    // what their new homes lack, so the preview is made again. The same holds if the directory now
+    // names other heirs than the plan.
     boolean hasMoved =
         plan.homeVersion() > Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1);
     FailoverSurvey after = survey.with(client.directory());
@@ -256,6 +261,7 @@ public final class Failovers {
         new ArrayList<>(
             answers(client.requestStatus(client.nodes(other -> !other.equals(region))).values()));
     List<NodeEntry> answering = answering(nodes, region);
+    // This call is made for its effect: it gives the client the newest directory of these nodes.
     Map<NodeId, Directory> unused = client.fetchDirectories(answering, client.newDeadline());
     Directory directory = client.directory();
     FailoverPlan plan =
@@ -267,6 +273,8 @@ public final class Failovers {
             .orElseThrow(() ->
                 Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
                     .asException());
+    // Dropped tables that are kept for an undrop are failed over too, and can make the cut earlier.
+    // The client's directory lacks them, so they are fetched if the plan has any.
     boolean hasDropped =
         plan.tables().stream()
             .anyMatch(table -> table.table().namespace().equals(Dropped.NAMESPACE));
@@ -275,6 +283,11 @@ public final class Failovers {
         FailoverSurvey.withDropped(directory, dropped), failed, plan, nodes, order.keepsAll());
   }
 
+  /**
+   * Counts what the failover would lose, and builds the preview. The failed region's partitions, if
+   * they answer, count the writes that the heirs have not received. The heirs' partitions count the
+   * writes that the cut would revert. A count that fails or is late is left out.
+   */
   private FailoverPreview preview(FailoverSurvey survey) {
     TimeLimit deadline = TimeLimit.in(ATTEMPT_MAX, client.newDeadline().ticker());
     var directory = DirectoryWire.toProto(survey.directory());
@@ -345,7 +358,15 @@ public final class Failovers {
         nodes);
   }
 
-  /** Asks the nodes in turn until the client's timeout, because an election may be under way. */
+  /**
+   * Asks the nodes in turn until the client's timeout, because an election may be under way. Two
+   * refusals end the attempts at once: a permanent one, and {@code CONDITION_FAILED} for a
+   * failover, which means that its heirs have changed since the preview.
+   *
+   * <p>After the timeout, {@code REGION_BUSY} is passed on, because it says what the request waits
+   * for. Any other refusal is reported as a lack of answers from the controllers. The outcome is
+   * then unknown if any attempt may have reached them, unless the request is a dry run.
+   */
   private <Q, A, V> V send(
       MethodDescriptor<Q, A> method,
       Q request,

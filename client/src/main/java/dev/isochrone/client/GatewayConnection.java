@@ -133,7 +133,12 @@ final class GatewayConnection {
             replicas -> addDomain(routes().directory().table(table).orElseThrow(), replicas));
   }
 
-  /** Notes a table, and refuses it if the gateway is outside the residency domain of its rows. */
+  /**
+   * Notes a table, and refuses it if the gateway is outside the residency domain of its rows. Call
+   * it after {@code route}. The gateway is checked again only if the table is new, or if {@code
+   * route} has met a new domain. Without an open transaction there is no gateway to check; the next
+   * {@code send} chooses one that fits.
+   */
   Optional<Refusal> add(TableName table) {
     boolean isNew = tables.add(table) || hasNewDomain;
     hasNewDomain = false;
@@ -184,6 +189,11 @@ final class GatewayConnection {
     return answer.getResultCount() == 0 ? answer : answer.toBuilder().removeResult(0).build();
   }
 
+  /**
+   * Sends the first request to one candidate after another, until one gives an answer or a refusal
+   * that is not temporary, or the time is over. A temporary refusal can leave the transaction open
+   * at its node, so it is rolled back there before the next attempt.
+   */
   private TransactionAnswer sendToAnyNode(List<Statement> statements, TimeLimit deadline) {
     RoutingTable known = routes();
     List<Endpoint> nodes = known.allNodes(dispatcher.nextRotation());
@@ -199,7 +209,9 @@ final class GatewayConnection {
     RetryState retries = dispatcher.newRetryState(candidates, /* repeatable= */ false);
     Endpoint node = candidates.get(0);
     while (true) {
-      // Leave time for another node, unless this one may commit.
+      // A silent node gets only half of the remaining time, so that another node can still be
+      // tried. A request that ends with the commit gets all of it: once it may have committed, it
+      // can't be sent elsewhere.
       TimeLimit attempt =
           TransactionStream.endsWithCommit(statements)
               ? deadline

@@ -108,6 +108,8 @@ public final class WriteBlock {
     if (rows.size() == 1) {
       return Map.of(rows.get(0).key(), table.writeAsync(rows));
     }
+    // Falls back to single writes if the rows have caused the refusal, or have moved apart. Any
+    // other failure is the cluster's, and becomes the answer of every row.
     CompletableFuture<List<CompletableFuture<WriteAnswer>>> written =
         table
             .writeBlock(rows)
@@ -156,7 +158,9 @@ public final class WriteBlock {
 
   /**
    * Whether a failure is due to the rows and not to the cluster: the write had no effect, and a
-   * write of other rows may succeed at once.
+   * write of other rows may succeed at once. That holds for all refusals but those of the kinds
+   * {@code LATER}, which other rows would get too, and {@code UNKNOWN}, after which the write may
+   * have happened.
    */
   private static boolean isCausedByRows(Throwable failure) {
     return refusalOf(failure)

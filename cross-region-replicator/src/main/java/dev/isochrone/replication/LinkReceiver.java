@@ -54,6 +54,10 @@ public final class LinkReceiver {
   // Set by the hello.
   private Optional<Hello> hello = Optional.empty();
   private long received; // last proposed sequence
+  /**
+   * The greatest frontier that this stream has acknowledged. {@code applied} is the same for the
+   * cursor. So an acknowledgement never goes back.
+   */
   private HlcTimestamp frontier = HlcTimestamp.MIN;
   private long applied;
 
@@ -151,6 +155,8 @@ public final class LinkReceiver {
                   + ", the stream from "
                   + hello.orElseThrow().from().source().origin()));
     } else if (batch.interval().from() > received) {
+      // A batch has the sequences after `from`, up to and including `to`. So it follows without a
+      // gap if `from` is at most `received`. This batch leaves a gap, and is dropped.
       requestResume(received);
     } else if (inProposal.size() >= target.creditsMax()) {
       refuse(
@@ -167,6 +173,15 @@ public final class LinkReceiver {
     }
   }
 
+  /**
+   * Acknowledges an applied batch, and goes back if apply has found a gap before it. The cursor is
+   * then below the batch's end, although {@code received} has passed it.
+   *
+   * <p>All batches that were proposed behind that batch meet the same gap. So only the first result
+   * asks the sender to resume, and {@code rewoundAt} silences those of the other proposals so far.
+   * That request goes out even if an earlier one is open, because the earlier one has named a later
+   * sequence.
+   */
   private void applied(ReceiverEvent.Applied result) {
     Long end = inProposal.remove(result.proposal());
     if (end == null) {

@@ -155,6 +155,9 @@ public final class ConfirmationRounds<W> {
     } else if (reportedTerm < term && !unasked.isEmpty()) {
       // This member is behind and does not count for the majority, so ask the others now.
       askRest(actions);
+    // All asked members have answered, and those that agree are no majority. No member is left to
+    // ask here: the first ones were a majority, so one of them was behind, and that has made the
+    // branch above ask the rest.
     } else if (awaited.isEmpty()) {
       finishRound(Confirmation.NOT_CONFIRMED, actions);
     }
@@ -190,6 +193,8 @@ public final class ConfirmationRounds<W> {
     members = newestMembers.get();
     running = true;
     round++;
+    // `agreeing` still has the members of the last round. They are no majority in the first round,
+    // after a failed round, or perhaps after a change of members. All members are asked then.
     boolean isRace = round % ROUNDS_PER_RACE == 0 || !members.isMajority(agreeing);
     awaited.clear();
     unasked.clear();

@@ -57,8 +57,9 @@ public final class SharedEntryCodec {
 
     /**
      * Whether a section has the very same buffer as the one before it, and so is stored as {@code
-     * REPEAT}. Equal content is not enough, because release 0.3.0 must be able to read such
-     * entries.
+     * REPEAT}. Equal content is not enough. Release 0.3.0 can't read {@code REPEAT}, and must still
+     * be able to read an entry whose sections merely happen to be equal. So a caller asks for the
+     * short form by passing one buffer for several sections.
      */
     @SuppressWarnings("ReferenceEquality") // Equal content must stay readable for 0.3.0.
     private static boolean isRepeat(List<Section> sections, int index) {
@@ -129,6 +130,8 @@ public final class SharedEntryCodec {
       return replacement.apply(entry);
     }
     List<Section> sections = new ArrayList<>();
+    // Each buffer is replaced only once, so sections that shared a buffer still share one, and are
+    // stored as REPEAT again.
     IdentityHashMap<ByteBuffer, ByteBuffer> replaced = new IdentityHashMap<>();
     for (Section section : decode(entry)) {
       ByteBuffer bytes =

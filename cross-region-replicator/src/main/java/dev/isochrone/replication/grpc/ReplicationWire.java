@@ -174,9 +174,10 @@ final class ReplicationWire {
   }
 
   /**
-   * What the peer has applied: the cursor and frontier that all its partitions have reached, and
-   * the greatest ones, of the partition that is furthest ahead. A welcome whose greatest sequence
-   * is 0 gives only the former.
+   * What the peer has applied of the sender's outbox. The peer's partitions apply the changes
+   * separately, so the welcome has two pairs of a cursor and a frontier: the pair that all
+   * partitions have reached, and the greatest pair, of the partition that is furthest ahead. A
+   * welcome whose greatest sequence is 0 gives only the first pair, which then stands for both.
    */
   private static Inbox.Applied applied(Welcome welcome) {
     long cursor = welcome.getAppliedSequence();
@@ -191,6 +192,12 @@ final class ReplicationWire {
             /* hasRestarted= */ false);
   }
 
+  /**
+   * Converts an acknowledgement. Its frontier is the time up to which the sender's changes have
+   * arrived. Its resolved time is the time up to which all partitions of the peer have the versions
+   * of the sender's whole region, and no failover will revert them. A negative number breaks the
+   * stream.
+   */
   private static SenderEvent.OnStream acked(Acked acked, long session) {
     return acked.getAppliedSequence() < 0 || acked.getFrontier() < 0 || acked.getResolved() < 0
         ? new SenderEvent.Broken(session, "the peer sent an invalid acknowledgement")

@@ -134,8 +134,13 @@ public record HomeScopes(GlobalDirectoryState state) {
   }
 
   /**
-   * Whether two tables have the same home rule, apart from the name of its column. If the second
-   * table is an index with a rule by value, it must have its owner's column.
+   * Whether two tables have the same home rule, apart from the name of its column. Two rules by
+   * region column always count as the same. Two rules by value do if they give the same values to
+   * the same regions.
+   *
+   * <p>There is one exception. If the second table is an index, and its rule by value differs from
+   * the first table's in the column, that rule must be exactly the rule of the index's owner. The
+   * first table stands in for an owner that the directory lacks.
    */
   public boolean haveSameRule(TableSpec first, TableSpec second) {
     HomeRule rule = first.placement().rule();
@@ -173,8 +178,11 @@ public record HomeScopes(GlobalDirectoryState state) {
 
   /**
    * Whether the rule alone might place the rows of a moved scope outside their present residency
-   * domain. The directory can't tell where the rule places a single key, so it checks all former
-   * homes of the key instead.
+   * domain, as it would if the move were forgotten. For a scope with a name, the rule's region is
+   * known. The directory can't tell where the rule places a single key, so it checks all former
+   * homes of the key instead. Regions that have left the cluster don't count.
+   *
+   * <p>{@code mayHold(table, a, b)} asks whether region b may store the rows whose home is a.
    */
   public boolean mayBeOutsideRule(TableSpec table, MovedScope moved) {
     Directory directory = state.directory();
@@ -191,7 +199,11 @@ public record HomeScopes(GlobalDirectoryState state) {
         : scope.name().map(Region::new);
   }
 
-  /** The regions to which the table's rule gives rows. */
+  /**
+   * The regions to which the table's rule gives rows. A rule by region column lists none, because
+   * each row names its own. Then these are all regions that have published their nodes and
+   * partitions. If the table has residency domains, only the regions within them count.
+   */
   public SortedSet<Region> ruleHomes(TableSpec table) {
     SortedSet<Region> homes = new TreeSet<>(table.placement().rule().homes());
     if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
@@ -259,7 +271,8 @@ public record HomeScopes(GlobalDirectoryState state) {
             new HomeOverrides.MovedHome(moved.home(), moved.epoch(), moved.former(), moved.value());
         homes.put(moved.scope().token(), home);
         // Clients of the first release know only the tokens of keys and values. So a moved region
-        // is also listed under each of its values.
+        // is also listed under each of its values. A value that has moved by itself is the narrower
+        // scope, and keeps its own entry: put overwrites, and putIfAbsent does not.
         valuesIn(table, moved.scope())
             .forEach(value -> homes.putIfAbsent(value(table, value).token(), home));
       }

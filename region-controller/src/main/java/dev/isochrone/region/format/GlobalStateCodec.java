@@ -180,6 +180,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     return state.regions().values().stream().filter(RegionRecord::joinedLater).toList();
   }
 
+  /**
+   * The lowest format that can hold a state. The first test that matches decides, so the tests go
+   * from the highest format down. A new format needs its test at the top, and must replace {@code
+   * WITH_BARS} as the upper limit in {@code decode}.
+   */
   private static int format(GlobalDirectoryState state) {
     if (HomeCodecs.hasBars(state.homes().versions().standbys())) {
       return WITH_BARS;
@@ -243,6 +248,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
+  /**
+   * Reads the parts in the order in which {@code encode} writes them. The arguments of the
+   * constructor are evaluated from left to right, so their order is that of the bytes. The parts
+   * from {@code WITH_STANDBYS} on are added to the state afterwards.
+   */
   private static GlobalDirectoryState state(ByteReader in, int format) throws FormatException {
     GlobalDirectoryState state =
         new GlobalDirectoryState(
@@ -322,7 +332,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
 
   /**
    * Reads the last part, and marks the regions that joined later. The state is complete then, so
-   * this also checks that it was written in its lowest format.
+   * this also makes two checks that keep the encoding unique: the state was written in its lowest
+   * format, and each listed origin is that of a region and is listed once.
    */
   private static GlobalDirectoryState withLaterRegions(
       GlobalDirectoryState state, ByteReader in, int format) throws FormatException {

@@ -72,6 +72,9 @@ final class LeaseLedger {
       return false;
     }
     Renewals before = renewals.get(region);
+    // The region has been steady since `since`, unless its silence before this renewal has lasted a
+    // whole lease; it is then steady only from now. A first renewal that comes within a lease of
+    // this term's beginning continues from before the election.
     long since = before == null ? electionStart(policy) : before.steadySince();
     boolean isSteady = silence(region, nowNanos) < length(policy);
     renewals.put(region, new Renewals(nowNanos, isSteady ? since : nowNanos));
@@ -127,11 +130,17 @@ final class LeaseLedger {
 
   /**
    * The region to fail over automatically: it has not renewed for the configured time, while all
-   * others did so throughout. If they did not, the fault may be this leader's.
+   * others did so throughout. If they did not, the fault may be this leader's. So exactly one
+   * region must be unsteady, and that region must have been silent for the whole time.
+   *
+   * <p>There is none if the policy is not in force, if automatic failovers are off (their time is
+   * 0), if a failover is already under way, or if there is only one region.
    *
    * @param regions all that have rows
    */
   Optional<Region> findSilent(LeasePolicy policy, Collection<Region> regions, long nowNanos) {
+    // The regions of the first call are expected since the election. A region that appears in a
+    // later call has just joined, and is expected from now.
     long since = expectedSince.isEmpty() ? electionStart(policy) : nowNanos;
     regions.forEach(region -> expectedSince.putIfAbsent(region, since));
     long after = policy.settings().automaticAfter().toNanos();
@@ -158,6 +167,7 @@ final class LeaseLedger {
    * @param regions all that have rows
    */
   boolean isUnreachable(LeasePolicy policy, Region own, Collection<Region> regions, long nowNanos) {
+    // The last test says that the own region has renewed within a lease, and that no other has.
     return policy.isInForce()
         && !isRevoking()
         && regions.stream().filter(region -> !region.equals(own)).count() >= 2

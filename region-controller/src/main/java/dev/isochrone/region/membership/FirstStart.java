@@ -193,11 +193,16 @@ public record FirstStart(
   private void awaitAcceptance(BindController bind) throws RefusedException, InterruptedException {
     GlobalDirectoryState global = roster.fetchNewest();
     roster.learn(global);
+    // Whether the global directory must accept the disk at the end. It is not asked if there is no
+    // cluster yet. Nor is it asked if this controller is its only configured voter, because it
+    // could not answer before this controller has joined it.
     boolean needsDirectory = true;
     if (!global.hasMovingVotes()) {
       boolean votesAlone = config.voters().equals(List.of(config.self()));
       needsDirectory = awaitControllers(bind, config.voters()) && !votesAlone;
     } else if (global.controllers().containsKey(config.controller())) {
+      // Throws WRONG_CLUSTER if the fetched directory has another disk under this name, so that the
+      // caller tries the next name.
       Checks.require(ControllerRegistry.findOtherDisk(bind, global));
     } else {
       var _ = awaitControllers(bind, config.self().votes() ? config.voters() : List.of());
@@ -208,6 +213,10 @@ public record FirstStart(
     }
   }
 
+  /**
+   * Waits for this time. It throws if {@code stop} completes before that, so the timeout is the
+   * normal end.
+   */
   private void pause(Duration duration) throws RefusedException, InterruptedException {
     try {
       var _ = stop.get(duration.toMillis(), TimeUnit.MILLISECONDS);
@@ -220,7 +229,11 @@ public record FirstStart(
         .asException();
   }
 
-  /** Waits for the other controllers. Returns whether one of them belongs to a cluster. */
+  /**
+   * Registers the disk with the other controllers, and waits until a majority of the others of this
+   * region, and a majority of the other {@code voters}, have noted it. Returns whether any
+   * controller that has answered belongs to a cluster.
+   */
   private boolean awaitControllers(BindController bind, List<ControllerEntry> voters)
       throws RefusedException, InterruptedException {
     Map<NodeId, ControllerEntry> entries =
@@ -241,6 +254,11 @@ public record FirstStart(
     return hasCluster.get();
   }
 
+  /**
+   * Calls {@code register} for the other members of each group, and returns once a majority of them
+   * has noted the disk in every group. Any two such majorities share a member, and that member
+   * refuses a second disk under the same name. A member that does not answer never counts as a yes.
+   */
   private void await(
       List<Set<NodeId>> groups,
       Function<NodeId, ? extends CompletableFuture<? extends Outcome<?>>> register)

@@ -49,6 +49,8 @@ record RelocationChanges(GlobalDirectoryState state) {
         return CommandResult.done(cancel(cancel.id()));
       }
       RelocationCommand.Advance advance = (RelocationCommand.Advance) command;
+      // The command names the stage that it ends by that stage's home version, so a late or
+      // repeated command has no effect. Nor has any command while a region is leaving the cluster.
       return CommandResult.done(
           state
               .openRelocation()
@@ -61,6 +63,13 @@ record RelocationChanges(GlobalDirectoryState state) {
     }
   }
 
+  /**
+   * Begins COPY. A repetition of the running order changes nothing. The order is refused if it
+   * overlaps with another operation of the cluster, another relocation, or an open failover.
+   *
+   * <p>The relocation's id is the home version at which it begins. Only the holders of this plan
+   * are kept, so its time does not matter; {@code trySwitch} plans again.
+   */
   private GlobalDirectoryState begin(RelocationOrder order) throws RefusedException {
     if (state
         .openRelocation()
@@ -87,7 +96,8 @@ record RelocationChanges(GlobalDirectoryState state) {
 
   /**
    * Gives up a relocation that still copies rows. It only marks the relocation; the next {@code
-   * advance} leaves COPY.
+   * advance} leaves COPY. {@code interrupted} sets that mark only in COPY, so a relocation that is
+   * past its switch is refused. One that is marked already stays as it is.
    */
   private GlobalDirectoryState cancel(int id) throws RefusedException {
     Optional<RelocationRecord> found =
@@ -124,8 +134,10 @@ record RelocationChanges(GlobalDirectoryState state) {
   }
 
   /**
-   * Puts the new placement in force. It gives the relocation up instead if the order no longer
-   * leads to the holders that got the rows, for example because its table was dropped.
+   * Puts the new placement in force. The directory may have changed during COPY, so this plans the
+   * order again. Each set of rows in the new plan must have exactly the holders to which COPY has
+   * sent it. Otherwise, or if the order is impossible by now, for example because its table was
+   * dropped, the relocation is given up.
    */
   private GlobalDirectoryState trySwitch(RelocationRecord open, Instant time) {
     return RelocationPlan.find(state, open.order(), time)
@@ -144,7 +156,8 @@ record RelocationChanges(GlobalDirectoryState state) {
 
   /**
    * Goes to FORGET under the old placement. That stage lists the former holders of each table, and
-   * here the lists are empty, because no region stops being a holder.
+   * here the lists are empty, because no region stops being a holder. Each table keeps its entry
+   * all the same, because only the tables with an entry take part in a stage.
    */
   private GlobalDirectoryState giveUp(RelocationRecord open) {
     Relocation forget =
@@ -168,6 +181,12 @@ record RelocationChanges(GlobalDirectoryState state) {
             new Relocation(stage, nextVersion(), open.shared().others())));
   }
 
+  /**
+   * Enters a stage: raises the home version, and gives it to the rules of the tables that take
+   * part.
+   *
+   * @param placed the state with the placement that is in force in this stage
+   */
   private GlobalDirectoryState enter(GlobalDirectoryState placed, RelocationRecord entered) {
     Relocation shared = entered.shared();
     return placed.change(next -> {

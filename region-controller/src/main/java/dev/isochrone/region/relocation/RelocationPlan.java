@@ -54,6 +54,11 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
    * @param id empty for all rows that have no narrower scope, in a table with one home or none
    */
   record Scope(TableSpec table, Optional<ScopeId> id, Place before, Place after) {
+    /**
+     * Whether the rows get a new home that, by the present directory, may not store rows with their
+     * old home. They would then leave their residency domain. Rows without a home on either side
+     * can't.
+     */
     boolean leavesDomain(Directory directory) {
       return before.home.isPresent()
           && after.home.isPresent()
@@ -106,6 +111,8 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     Directory directory = state.directory();
     Optional<Scope> leaving =
         scopes.stream().filter(scope -> scope.leavesDomain(directory)).findFirst();
+    // Rows leave their domain only if the order allows that. Even then, the tables that are linked
+    // to the order's first table, such as its indexes and children, must be able to go along.
     if (leaving.isPresent() && order.mayLeaveDomain()) {
       new Companions(state, next.tables(order).get(0)).checkLeaving(order);
     } else if (leaving.isPresent()) {
@@ -190,7 +197,10 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
 
     /**
      * The scopes into which the table's rows fall. Each row belongs to the narrowest one that
-     * contains it.
+     * contains it. The widest scopes follow from the rule: a single one without an id for a table
+     * with one home or none, and otherwise one for each region. Narrower ones are the values that
+     * the order gives new homes, and the values and keys that have moved before. Moved regions are
+     * among the widest scopes already.
      */
     Set<Optional<ScopeId>> scopes() {
       Set<Optional<ScopeId>> all = new LinkedHashSet<>();
@@ -198,8 +208,9 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
       if (rule instanceof HomeRule.Pinned || rule instanceof HomeRule.Everywhere) {
         all.add(Optional.empty());
       } else if (rule instanceof HomeRule.ByRegionColumn) {
-        // Each region is listed as a value, because the rule stops naming a region that leaves the
-        // domain.
+        // The rows that name a region are listed as the scope of that value, and not of that
+        // region. A region that leaves the table's domain is no longer a region of the rule, so
+        // only the value can name those rows both before and after.
         homes
             .ruleHomes(table)
             .forEach(home -> all.add(Optional.of(homes.value(table, home.name()))));
@@ -218,6 +229,11 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
       return all;
     }
 
+    /**
+     * The home and the holders of a scope on this side. The empty scope stands for the rule's only
+     * region. A scope that has moved has its own home, and any other has that of the next wider
+     * scope.
+     */
     Place place(Optional<ScopeId> scope) {
       if (!table.placement().locality().isHomed()) {
         return new Place(Optional.empty(), directory.homes(table));
@@ -233,6 +249,12 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
           home, home.map(region -> directory.holders(table, region)).orElseGet(TreeSet::new));
     }
 
+    /**
+     * A scope together with the wider scopes that contain it. The directory knows a key only by its
+     * token, and can't apply the rule to it. So for the scope that the order moves, the order
+     * brings the path. For other scopes, only the region that the rule gives to their name is
+     * known.
+     */
     private ScopePath path(ScopeId scope) {
       if (order instanceof RelocationOrder.OfScope move && move.path().scope().equals(scope)) {
         return move.path();

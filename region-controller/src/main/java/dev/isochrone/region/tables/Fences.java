@@ -57,8 +57,9 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 
   /**
    * The regions that a decided commit waits for under this and all later directories. It leaves out
-   * barred regions, and also those that are returning from a failover, because they can fall behind
-   * again.
+   * the regions that all homes have barred, even if a bar is about to end. It also leaves out those
+   * that are returning from a failover, because they can fall behind again. A home of the tables is
+   * never left out for these reasons.
    */
   Set<Region> alwaysAwaited(Directory directory, List<TableSpec> tables) {
     List<Home> homes = homesOf(directory, tables);
@@ -71,6 +72,13 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
     return regions;
   }
 
+  /**
+   * The holders of these tables, and of all transactional tables that share a cut with them. Two
+   * transactional tables share a cut if they have a common home that is not failed over already.
+   *
+   * <p>The search for those other tables is left out in two cases. With a single holder, no other
+   * region can inherit the rows. And if all regions are holders, there is none to add.
+   */
   private Set<Region> neededForDurability(Directory directory, List<TableSpec> tables) {
     Set<Region> regions = holders(directory, tables);
     if (regions.size() > 1 && regions.size() < directory.regions().size()) {
@@ -95,6 +103,10 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /**
+   * Checks that each awaited region has the freezes of all awaited regions at this home version.
+   * The awaited regions are the needed ones without those that all homes of the tables skip.
+   */
   private CompletableFuture<Outcome<HlcTimestamp>> check(
       Directory directory, List<TableSpec> tables, Set<Region> needed, int homeVersion) {
     List<Home> homes = homesOf(directory, tables);
@@ -102,8 +114,11 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
     awaited.removeIf(region -> isDispensable(region, homes, choice -> choice.skips(region)));
     CompletableFuture<Outcome<HlcTimestamp>> time = ask(directory, awaited, awaited, homeVersion);
     for (Region region : needed) {
-      // A skipped region may be a former home of these rows, and take writes by its old directory.
-      // So the awaited regions must at least have its freeze of that move.
+      // A skipped region may be a former home of these rows. If it has not learned of that move, it
+      // still takes writes by its old directory. So the awaited regions must at least have its
+      // freeze of that move, which shows that it has stopped, and that its writes have arrived.
+      // movedAt is the last home version at which it lost any of these rows; 0 if it never did.
+      // This second question can only refuse. The returned time is that of the first one.
       int movedAt =
           homes.stream()
               .mapToInt(home -> home.former().getOrDefault(region, 0))
@@ -158,6 +173,11 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
         && (versions().counts(region) || directory.homes(table).equals(Set.of(region)));
   }
 
+  /**
+   * Succeeds if the answers from each of these regions cover all its slots. A node names the slots
+   * whose replicas have all the freezes, with a time at or after every version that its region
+   * wrote there before its freeze. The result is the latest of these times.
+   */
   private static Outcome<HlcTimestamp> checkAllSlots(
       List<RegionEntry> regions, List<Frozen> answers) {
     List<Region> behind = FreezeSurvey.behind(regions, answers);

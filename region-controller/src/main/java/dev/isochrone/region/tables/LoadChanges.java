@@ -95,10 +95,16 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   /**
-   * Whether the hidden table may have lost acknowledged rows with a region. That is so if a region
-   * has begun to depart since the load began, or if a holder was failed over since its last step. A
-   * failover that has ended still shows in the epochs of the hidden table's moved homes, because
-   * only failovers and failbacks move these.
+   * Whether the hidden table may have lost acknowledged rows with a region. There are three signs
+   * of that:
+   *
+   * <ul>
+   * <li>More regions have begun to depart than had when the load began.
+   * <li>The hidden table has a moved home whose epoch is after the load's last step. Only failovers
+   * and failbacks move the homes of a hidden table, so this also shows a failover that has ended.
+   * <li>A region that may hold the table has an open failover, at the home version of the load's
+   * last step or later.
+   * </ul>
    */
   static boolean mayLackRows(GlobalDirectoryState state, Open open) {
     return state.departures().all().size() > open.departures()
@@ -116,9 +122,15 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
         next = begin(next, findLoadable(old));
       }
     }
+    // A repeated BEGIN finds all tables closed already, and changes nothing. Otherwise the home
+    // version rises once, for all tables together.
     return next.version() == state.version() ? state : withNextHomeVersion(next);
   }
 
+  /**
+   * Returns a table that the load may close. The caller has found that the load does not keep it
+   * closed now. So if its begin is remembered, the load has ended, and this is a late repetition.
+   */
   private TableSpec findLoadable(OldTable old) throws RefusedException {
     TableSpec table = find(old).orElse(null);
     if (isRemembered("begin", old.name())) {
@@ -129,6 +141,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
           .asException();
     }
     ClosedTables closed = new ClosedTables(state);
+    // The predicate says that the hidden table inherits none of the old table's moved homes.
     Checks.require(
         closed
             .checkClosable(table)
@@ -137,6 +150,11 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     return table;
   }
 
+  /**
+   * Checks that a load fits the table's definition. A load without {@code successors} comes from a
+   * client, and may not replace a table that SQL defines. A load by SQL brings the new definitions.
+   * Its {@code basis}, a digest of the definitions that it has planned with, must still be current.
+   */
   private Optional<Refusal> checkDefinition(TableSpec old) {
     return command.successors().isEmpty()
         ? SqlTables.checkNoDefinition(old, "TRUNCATE and COPY")
@@ -144,6 +162,9 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
             .or(() -> DefinitionChanges.checkTtlAndSubjects(state, successor(old)));
   }
 
+  /**
+   * The definition for the hidden table: the one that SQL has sent, or else that of the old table.
+   */
   private TableSpec successor(TableSpec old) {
     return command.successors().stream()
         .flatMap(all -> all.tables().stream())

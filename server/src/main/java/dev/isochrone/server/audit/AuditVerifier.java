@@ -115,6 +115,8 @@ public final class AuditVerifier {
    * or where the node has removed all earlier records to stay within its size limit
    */
   public Report finish(boolean isPartial) {
+    // For each chain, the last record that is known to have been exported, by an export or a
+    // cursor. If there are exports, they must reach each cursor.
     Map<Chain, Long> exported = new HashMap<>();
     List<Source> exports = sources.stream().filter(source -> source.kind == Kind.EXPORT).toList();
     exports.forEach(
@@ -152,7 +154,12 @@ public final class AuditVerifier {
     return new Report(summaries, List.copyOf(problems), problemCount);
   }
 
-  /** Reports the records that no source has, unless a source was already reported for that gap. */
+  /**
+   * Reports the records that no source has, unless a source was already reported for that gap. The
+   * evidence has the ranges of the records that any source has, each as its first and last number.
+   * Records are missing between two ranges. They are also missing before the first range, unless
+   * that begins where a chain may begin, or {@code isPartial} is set.
+   */
   private void checkRanges(Chain chain, ChainEvidence evidence, boolean isPartial) {
     long last = 0;
     for (Map.Entry<Long, Long> range : evidence.ranges().entrySet()) {
@@ -281,7 +288,11 @@ public final class AuditVerifier {
 
     /**
      * Checks that a record follows the source's previous one, and that its hashes agree with all
-     * sources so far. An export may repeat a record.
+     * sources so far. An export may repeat a record: one that is not before the export's first
+     * record, and that has been seen already.
+     *
+     * <p>A record has its own hash, and that of the record before. {@code agrees} notes a hash for
+     * a number, and returns false if another hash was noted for that number earlier.
      */
     private void follow(AuditRecord record) {
       Chain chain = new Chain(record.node(), record.chain());
@@ -323,6 +334,13 @@ public final class AuditVerifier {
     /**
      * Checks where a node's files begin and end. They must be complete by themselves, and reach as
      * far as any export.
+     *
+     * <p>If a running node was asked from a record on, that record was the last one exported. So
+     * the node may begin with the next one, but no later. Otherwise the files must begin at record
+     * 1, or where the size limit has removed all earlier records. {@code isPartial} waives that for
+     * copies of files, but not for a running node.
+     *
+     * @param exported for each chain, the last record that an export or a cursor has
      */
     private void checkEnds(Map<Chain, Long> exported, boolean isPartial) {
       if (!isComplete) {
@@ -348,6 +366,9 @@ public final class AuditVerifier {
               name, first);
         }
       });
+      // `ends` has the last record that a running node says it has written; for other chains and
+      // for copies it is 0. A running node's files must not go beyond it. Any files must reach both
+      // it and the last exported record.
       lasts.keySet().forEach(chain -> ends.putIfAbsent(chain, 0L));
       ends.forEach((chain, end) -> {
         long last = lasts.getOrDefault(chain, 0L);

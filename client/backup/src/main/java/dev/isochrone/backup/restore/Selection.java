@@ -59,6 +59,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
       attributes = isCopy ? attributes.with(Links.NONE) : attributes;
     }
 
+    /**
+     * The residency domain of the part's rows, which is that of its backup. An object without rows,
+     * such as a view, has the domain that its own placement names.
+     */
     Optional<DomainName> domain() {
       return table.hasRows()
           ? backup.manifest().source().domain()
@@ -119,6 +123,8 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
         return new SavedMoment(backups, order, moment).select(cluster, marks);
       } catch (SavedMoment.HoleException e) {
         moments.remove(e.hole);
+        // Only a moment that this method has chosen itself may give way to an earlier one. If the
+        // moment was given, or no earlier one is left, the hole is the error.
         moment =
             Manifest.newestOf(moments)
                 .filter(any -> given.isEmpty())
@@ -198,7 +204,17 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
 
   /**
    * The moments to which all backups can restore the order's tables. A table that is asked for by
-   * name must have existed at the moment.
+   * name must have existed at the moment. The method begins with all moments, and removes:
+   *
+   * <ul>
+   * <li>For each backup, those outside its span of time, which is what {@code moments} gives for no
+   * tables. If everything is to be restored, also those at which any of its tables is not
+   * restorable.
+   * <li>For each ordered name, those at which the table with that name is not restorable. A name
+   * can mean different tables at different times, as after a drop and a new {@code CREATE TABLE}.
+   * Each such period is a {@code life}.
+   * <li>For each ordered name, those at which it means no table in any backup.
+   * </ul>
    */
   private static RangeSet<HlcTimestamp> moments(List<Backup> backups, RestoreOrder order)
       throws BackupException {
@@ -236,7 +252,16 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
         .findFirst();
   }
 
-  /** Whether the order, at the mark's moment, restores the mark's table under the mark's name. */
+  /**
+   * Whether the order, at the mark's moment, restores the mark's table under the mark's name. The
+   * mark has the name of the table that its restore has {@code created}, and identifies the
+   * <b>source</b> table in the backup. {@code keepsName} says that the source had this same name at
+   * that moment.
+   *
+   * <p>An order for everything renames nothing, so it matches if the name was kept. Any other order
+   * maps old names to new ones. One of its old names must mean the source. And either its new name
+   * is the created one, or neither the order nor the mark's restore has renamed the table.
+   */
   private static boolean isOrdered(RestoreMark mark, Backup backup, RestoreOrder order) {
     HlcTimestamp moment = new HlcTimestamp(mark.moment());
     TableName created = TableName.parse(mark.table());

@@ -152,7 +152,11 @@ public final class Authority {
     return proven(settings.apply(SESSION_USER));
   }
 
-  /** Replaces the name that the client has claimed with the authenticated login. */
+  /**
+   * Replaces the name that the client has claimed with the authenticated login. The setting {@code
+   * session_authorization} begins as the claimed name, which proves nothing. Any other value comes
+   * from {@code SET SESSION AUTHORIZATION}, and stays as it is.
+   */
   private String proven(String user) {
     return user.equals(claimed) ? login() : user;
   }
@@ -203,6 +207,10 @@ public final class Authority {
         readsPast);
   }
 
+  /**
+   * The roles of the present schema and grants. If either has changed, it also clears the caches
+   * that were derived from the old roles. So call it before reading one of those caches.
+   */
   public Roles roles() {
     Schema now = schema.get();
     long version = store.access().policy().version();
@@ -270,7 +278,12 @@ public final class Authority {
     return actor(role.equals(NO_ROLE) ? user : role).isSuperuser();
   }
 
-  /** Throws unless the login may become this session user, and that user may set this role. */
+  /**
+   * Throws unless the login may become this session user, and that user may set this role. Only a
+   * superuser may become another session user than its login, and a user may set only a role of
+   * which it counts as a member. {@code role} is {@code NO_ROLE} if none is set. A success is
+   * remembered until the schema or the grants change.
+   */
   private void checkSwitch(String user, String role) {
     Roles all = roles();
     if (permittedSwitches.contains(List.of(user, role))) {
@@ -340,8 +353,13 @@ public final class Authority {
   }
 
   /**
-   * Runs the body of a function under the role that it must have. It turns the checks on again,
-   * because planning inside {@code unchecked} can call a function.
+   * Runs the body of a function under the role that it must have. A {@code SECURITY DEFINER}
+   * function runs as its owner. In a node's own work, any other function runs as {@code PUBLIC} and
+   * can't write, unless a definer is in force already. Otherwise the function runs as the current
+   * user.
+   *
+   * <p>This method turns the checks on again, because planning inside {@code unchecked} can call a
+   * function.
    */
   public void call(UserFunction function, Runnable body) {
     boolean before = isChecking;
@@ -364,8 +382,11 @@ public final class Authority {
   }
 
   /**
-   * Whether the catalog lists an object. As in PostgreSQL, a role from {@code CREATE ROLE} sees all
-   * objects. Other users see those on which they have some right.
+   * Whether the catalog lists an object. As in PostgreSQL, a role from {@code CREATE ROLE}, which
+   * is called declared, sees all objects. Other users see those on which they have some right: a
+   * grant of the cluster ({@code store.canSee}) or, with access control, a privilege of SQL. For an
+   * index or another hidden table, a privilege on the table that it belongs to (its {@code
+   * visibleName}) counts too.
    */
   public boolean canSee(TableSpec table) {
     if (store.canSee(table) || roles().definition(user()).isDeclared()) {

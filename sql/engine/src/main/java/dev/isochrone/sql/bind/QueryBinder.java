@@ -71,7 +71,13 @@ public record QueryBinder(Binding binding, Scope outer) {
     return rows;
   }
 
-  /** Binds something in the scope of a {@code WITH} clause. */
+  /**
+   * Binds something in the scope of a {@code WITH} clause. It binds the clause's queries and writes
+   * in their order, and adds each name to the scope for those that follow.
+   *
+   * <p>A name stands for a supplier, which is called once for each use of the name. All uses of a
+   * query share its rows through one {@code CommonTable}, but each use gets slots of its own.
+   */
   public <T> T with(Query.With with, Writes writes, Function<Scope, T> body) {
     Scope scope = outer;
     Set<String> names = new HashSet<>();
@@ -96,6 +102,8 @@ public record QueryBinder(Binding binding, Scope outer) {
     List<CommonTable> tables = new ArrayList<>();
     for (Query.CommonTable written : with.tables()) {
       if (!(written.statement() instanceof Query query)) {
+        // This is an INSERT, UPDATE or the like. Even under RECURSIVE, it must not use its own
+        // name.
         Scope own =
             with.isRecursive() ? scope.with(written.name(), () -> refuseRecursion(written)) : scope;
         scope = scope.with(written.name(), writes.bind(written, own));
@@ -154,6 +162,8 @@ public record QueryBinder(Binding binding, Scope outer) {
           .error("recursive reference to query \"%s\" must not appear more than once", table.name())
           .at(table.at());
     }
+    // The step was bound with the seed's column types, so the union must not widen them. For
+    // example, a seed of int and a step that gives bigint are refused.
     List<Type> types = commonTypes(union, seed, step);
     if (!types.equals(Coercions.types(seed.values()))) {
       throw SqlState.DATATYPE_MISMATCH
@@ -232,6 +242,8 @@ public record QueryBinder(Binding binding, Scope outer) {
       Node both = new Union(List.of(left.node(), right), slots);
       node = operation.isAll() ? both : new Distinct(both, slots);
     } else {
+      // The node Intersect implements the forms with ALL: each right row pairs with one equal left
+      // row. If the left rows are made distinct first, it gives the forms without ALL.
       Node first = operation.isAll() ? left.node() : new Distinct(left.node(), left.values());
       node =
           new Project(
@@ -255,6 +267,7 @@ public record QueryBinder(Binding binding, Scope outer) {
                 right.values().stream(),
                 (a, b) -> Coercions.common(name, List.of(a, b)))
             .toList();
+    // All operations but UNION ALL compare rows, so their types must have an order.
     if (!operation.isAll() || operation.kind() != Query.SetOperation.Kind.UNION) {
       types.forEach(Coercions::requireOrdered);
     }

@@ -183,6 +183,8 @@ final class AccessFunctions {
       FunctionCall call, int position, boolean isOfColumns, Finder finder) {
     Actor actor = authority(call).actor(role(call, position - 1));
     Optional<Guarded> object = finder.find(Visible.of(call), call.get(position));
+    // Privileges on single columns count besides those on the whole table. With the grant option,
+    // the question is whether the actor could pass the privilege on in any role's name.
     Acl ofColumns =
         object
             .filter(any -> isOfColumns)
@@ -223,6 +225,12 @@ final class AccessFunctions {
             .toList());
   }
 
+  /**
+   * Answers {@code pg_has_role}. Its last arguments are the role and the list. The member may
+   * precede them; without it, the position is negative, which means the session's role. {@code
+   * MEMBER} asks for any membership, and {@code USAGE} whether the member has the role's rights
+   * without {@code SET ROLE}.
+   */
   private static boolean hasRole(FunctionCall call) {
     Roles roles = authority(call).roles();
     String member = role(call, call.size() - 3);

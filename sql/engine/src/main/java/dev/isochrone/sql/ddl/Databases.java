@@ -128,6 +128,11 @@ public final class Databases {
     return "ALTER DATABASE";
   }
 
+  /**
+   * Creates the database, in place of any record of a dropped one with this name, and then copies
+   * its template. Its collation is the given one, or else the template's, or else {@code UNICODE}.
+   * With a template, it must equal the template's.
+   */
   private void create(DatabaseOptions options) {
     String prefix = StoredNames.prefixFor(name);
     Optional<Collation> inherited =
@@ -154,6 +159,11 @@ public final class Databases {
     }
   }
 
+  /**
+   * Refuses a name that is built in, or whose prefix an existing database has. It also refuses a
+   * prefix with which a schema of the default database begins: a database owns all namespaces with
+   * its prefix, so a new database {@code shop} would take over the schema {@code shop__old}.
+   */
   private void checkFree(Schema schema, String prefix) {
     if (Database.BUILT_IN.contains(name)
         || schema.databases().stream()
@@ -171,6 +181,10 @@ public final class Databases {
     }
   }
 
+  /**
+   * Stores the definition of a database, or the record of its drop. Like every object of SQL, it is
+   * a table without rows. That table lies in the namespace of the database's schema {@code public}.
+   */
   @CanIgnoreReturnValue
   private SqlObject store(Edit edit, String prefix, DatabaseState state) {
     String namespace = prefix + Schema.PUBLIC;
@@ -181,6 +195,10 @@ public final class Databases {
     return edit.createWithoutRows(new TableName(namespace, table), name, state);
   }
 
+  /**
+   * Changes the stored settings of a database. The {@code holder} is the object whose definition
+   * stores them.
+   */
   private void configure(Edit edit, UnaryOperator<Map<String, String>> change) {
     SqlObject holder = Owners.holderOf(edit, Guarded.ofDatabase(edit.schema(), name));
     DatabaseState state = (DatabaseState) holder.definition().body();
@@ -214,12 +232,17 @@ public final class Databases {
         .filter(table -> table.name().namespace().startsWith(database.prefix()))
         .forEach(edit.draft()::drop);
     store(edit, database.prefix(), DROPPED);
-    // A caller who may not drop the database must not end its sessions.
+    // The editor checks the rights only after this step. But a caller who may not drop the database
+    // must not end its sessions, so check the rights of SQL and of the cluster first.
     EditRights.check(edit);
     context.store().checkChange(edit.draft().toChange(context.store()));
     awaitUnused(database, drop.isForced());
   }
 
+  /**
+   * Makes room for one more record of a dropped database. Of the records that the caller has the
+   * right to drop, it keeps the {@code DROPPED_MAX - 1} newest, which have the greatest table ids.
+   */
   private void forgetOldDrops(Edit edit) {
     edit.schema().databases().stream()
         .filter(each -> !each.exists())
@@ -234,6 +257,9 @@ public final class Databases {
    * Waits until no other session uses a database, and with {@code isForced} terminates those that
    * do. A session that connects later, or whose node does not answer, ends when it learns of the
    * drop.
+   *
+   * <p>The caller may terminate the sessions of its own user. For those of other users, {@code
+   * signal} requires the cluster's right {@code operate}.
    */
   private void awaitUnused(Database database, boolean isForced) {
     Backends backends =

@@ -33,6 +33,9 @@ public final class Definitions {
 
   /**
    * Whether a statement belongs to the session's transaction. Otherwise it takes effect at once.
+   * That is so for all statements while the format level has no staged commits. It is also so for
+   * {@code CREATE INDEX CONCURRENTLY} and {@code REINDEX CONCURRENTLY}, unless they name a
+   * temporary relation, which no other session shares.
    */
   public static boolean isTransactional(Library library, Context context, Definition statement) {
     Predicate<QualifiedName> isShared =
@@ -52,7 +55,15 @@ public final class Definitions {
 
   /**
    * Chooses how a statement takes effect and locks. Most statements let readers go on, because
-   * their edits are private to the transaction until it commits.
+   * their edits are private to the transaction until it commits. The modes are:
+   *
+   * <ul>
+   * <li>{@code AT_ONCE}: each edit commits by itself, and the tables stay open.
+   * <li>{@code BESIDE_WRITERS}: readers and writers go on.
+   * <li>{@code WITHOUT_WRITERS}: writers are locked out until the transaction ends.
+   * <li>{@code GENTLY}: the same, but new writers pass while the statement waits for earlier ones.
+   * <li>{@code WITHOUT_READERS}: readers are locked out too.
+   * </ul>
    */
   private static Editor.Mode modeOf(Library library, Context context, Definition statement) {
     if (!isTransactional(library, context, statement)) {
@@ -152,6 +163,9 @@ public final class Definitions {
     String name =
         create.name().orElseGet(() -> edit.authority().resolve(create.owner().orElseThrow()));
     checkSchemaName(name);
+    // The schema `public` always exists, and DROP SCHEMA only empties it. So that a script can drop
+    // it and create it again, creating it succeeds without effect while it has no relations. With
+    // IF NOT EXISTS, the next branch gives the usual notice instead.
     if (!create.ifNotExists()
         && name.equals(Schema.PUBLIC)
         && edit.schema().relations().stream().noneMatch(each -> each.schema().equals(name))) {
@@ -173,7 +187,17 @@ public final class Definitions {
 
   /**
    * Runs {@code COMMENT ON}. A comment is stored in its object's definition under a subject: 0 for
-   * the object, a column's number, or the negated number of an index or constraint.
+   * the object, a column's number, or the negated number of an index or constraint. The branches
+   * are, in this order:
+   *
+   * <ul>
+   * <li>An extension or a collation, which is an add-on.
+   * <li>A schema. It may exist only because it has tables, and then gets an object for the comment.
+   * <li>A {@code TYPE} whose name means no user-defined type, but a table or view. That is the
+   * relation's row type, which has a subject of its own.
+   * <li>A user-defined type, or a {@code COLUMN} whose owner is no relation but such a type.
+   * <li>A relation, or one of its columns or constraints.
+   * </ul>
    */
   private static void comment(Edit edit, Definition.Comment comment) {
     SqlObject object;

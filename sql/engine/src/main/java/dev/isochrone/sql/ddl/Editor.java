@@ -131,9 +131,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
   }
 
   /**
-   * Tries to store several steps as one change. If one of them needs work on rows, it stores
-   * nothing and returns false. Without a transaction, it has then still tried all steps, so that an
-   * impossible one fails before any takes effect.
+   * Tries to store several steps as one change. If one of them needs work on rows, a rewrite or a
+   * validation, it stores nothing and returns false. In a transaction, it stops at the first such
+   * step. Without a transaction, it still tries all steps, so that an impossible one fails before
+   * any takes effect.
    */
   boolean tryAsOneChange(List<Consumer<Edit>> steps) {
     Edit edit =
@@ -210,6 +211,8 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
             List<TableSpec> tables =
                 draft.affected().stream().filter(context.workspace()::isLockable).toList();
             if (!tables.isEmpty()) {
+              // A change that the cluster would refuse, as for a lack of rights, must not make
+              // others wait for its locks.
               context.store().checkChange(draft.toChange(context.store()));
               tables.forEach(lockerOf(edit, draft));
             }
@@ -249,6 +252,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
         return;
       }
       LockMode needed = weakestLock(edit, table, changed.get().get(table.id()));
+      // Takes the lock if it is free, and goes on without it otherwise.
       if (mode == Mode.PAST_LOCKS && needed == LockMode.SHARE_UPDATE_EXCLUSIVE) {
         var _ =
             context
@@ -314,6 +318,8 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
                   + "\" in a transaction that has written or locked its rows")
           .withHint("Commit first, or run 'isochrone upgrade finalize'.");
     }
+    // The filter passes the table if the draft drops it, changes its columns, or gives it a part
+    // that it did not have in this form. Only removing parts is allowed with pending checks.
     draft
         .basis()
         .table(spec.name())

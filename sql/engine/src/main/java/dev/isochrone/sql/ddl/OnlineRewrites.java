@@ -118,9 +118,18 @@ final class OnlineRewrites {
   }
 
   /**
-   * Whether the statement can run online, and should. It must be alone in a transaction at {@code
-   * READ COMMITTED} that has written nothing. The changes of the table, of its parents and of all
-   * tables that take their homes from it must be readable here.
+   * Whether the statement can run online, and should. All of this must hold:
+   *
+   * <ul>
+   * <li>The format level has {@code STORED_LOCKS}.
+   * <li>The statement is alone in a transaction at {@code READ COMMITTED}, and does not run inside
+   * another statement, as in a function.
+   * <li>The transaction has written no rows, and does not need a staged commit yet for DDL, closed
+   * tables or stored locks.
+   * <li>This node can follow the changes of the table's parents and of its <b>family</b>: the table
+   * itself, and all tables that take their homes from it.
+   * <li>The family has at least {@code rowsMin} rows.
+   * </ul>
    */
   private boolean suits(Table table) {
     StoreTransaction.Options options = context.transaction().stored().options();
@@ -144,7 +153,11 @@ final class OnlineRewrites {
         && family.stream().mapToLong(each -> KnownParents.rowsOf(context, each)).sum() >= rowsMin();
   }
 
-  /** Whether this node can read a table's changes and past rows, and lock it. */
+  /**
+   * Whether this node can read a table's changes and past rows, and lock it. For that, SQL must
+   * define the table, the table must keep history, its rows must not be divided among residency
+   * domains, and this region must have a copy of them.
+   */
   private boolean canFollow(Table table) {
     TableSpec spec = table.spec();
     return workspace.isLockable(spec)
@@ -177,8 +190,11 @@ final class OnlineRewrites {
   }
 
   /**
-   * Copies the rows, and runs the rounds. Each {@code workspace} call that returns a moment has
-   * uploaded or closed something, and the next round catches up to that moment.
+   * Copies the rows, and runs the rounds. {@code beginUploads} creates the replacements, {@code
+   * uploadAhead} uploads what was written to them since its last call, and {@code closeAll} closes
+   * the tables to writers. Each of the three ends with a fence, and returns a moment after it. The
+   * next round catches up to that moment. The moment of {@code closeAll} is after all writes to the
+   * tables, so the last round misses none.
    */
   private void finish() {
     copiedAt = workspace.beginUploads();
@@ -192,6 +208,8 @@ final class OnlineRewrites {
                 "Try again with less load, or block the tables by running it between BEGIN and COMMIT.");
       }
     }
+    // New writers can pass while this waits for the locks. So a further round runs every few
+    // seconds meanwhile, which keeps the last round small.
     context
         .locks()
         .lockAllGently(
@@ -245,7 +263,12 @@ final class OnlineRewrites {
         TableReader.BATCH_KEYS_MAX);
   }
 
-  /** The keys of the rows that have changed, or whose parents may have got other homes. */
+  /**
+   * The keys of the rows that have changed, or whose parents may have got other homes. The {@code
+   * placingKey} is the foreign key to the parents from which the rewritten rows take their homes.
+   * If such a parent moves, the copies of its children must move too, although the children
+   * themselves are unchanged.
+   */
   private PrivateRows findChanged(RowRewriter rewriter, HlcTimestamp moment, SqlTransaction later) {
     Context past =
         StoredContext.in(later, new StoredContext(context, stored, context.searchPath()));
@@ -283,6 +306,10 @@ final class OnlineRewrites {
    * Returns the former versions of the parents that may have moved to another home: their
    * referenced values have left one stored row, and appeared in another. Other deleted parents
    * don't matter, because their children have changed themselves.
+   *
+   * <p>To save memory, the values that have appeared are kept only as hashes. A collision merely
+   * copies some children again. {@code ofParent} gives an empty list if a referenced value is null;
+   * such a parent has no children.
    */
   private Iterator<@Nullable Object[]> findMoved(Reference key, HlcTimestamp moment) {
     ReferenceReader references = new ReferenceReader(key);

@@ -93,9 +93,11 @@ record RoleChanges(
   }
 
   /**
-   * Whether {@code CREATEROLE} lets the current role manage this one. That attribute must not lead
-   * to a superuser, or to the grants of a caller from outside SQL. So neither this role nor any of
-   * which it is a member may be one of those.
+   * Whether {@code CREATEROLE} lets the current role manage this one. The right to manage a role
+   * includes the right to become its member. That must not lead to a superuser, or to the grants of
+   * a caller from outside SQL. So this role, and each role of which it is a direct or indirect
+   * member, must be declared and no superuser. The built-in {@code pg_database_owner} counts as
+   * declared here. A role that does not exist yet passes.
    */
   private boolean canManage(String role) {
     Roles roles = roles();
@@ -115,6 +117,8 @@ record RoleChanges(
   private void define(DefineRole statement) {
     String name =
         statement.isNew() ? edit.authority().nameIn(statement.role()) : resolve(statement.role());
+    // Each role may set its own password. Anything else needs CREATEROLE, and only a superuser may
+    // turn on SUPERUSER or BYPASSRLS.
     require(
         setsOnlyOwnPassword(statement, name)
             || (canManage(name)
@@ -132,6 +136,8 @@ record RoleChanges(
     // Whether the statement says NOSUPERUSER.
     boolean isDemoted = !statement.attributes().getOrDefault(RoleAttribute.SUPERUSER, true);
     boolean hasWiderRights = edit.store().isOn(FormatFeature.WIDER_RIGHTS);
+    // NOSUPERUSER makes the role a declared one. Without access control, a role that is not
+    // declared is a superuser whatever its attributes say.
     put(
         name,
         new RoleDefinition(
@@ -140,6 +146,10 @@ record RoleChanges(
             old.memberships(),
             old.settings(),
             statement.isNew() && hasWiderRights ? edit.store().now() : old.createdAt()));
+    // A role that is still a superuser after NOSUPERUSER is one by the cluster's grants, which SQL
+    // does not revoke. Otherwise the membership in the administrators' role follows the attribute.
+    // But only an administrator passes it on: set by any other superuser, the attribute gives no
+    // action of the cluster.
     if (isDemoted && roles().isSuperuser(name)) {
       throw SqlException.notSupported("NOSUPERUSER for an administrator of the cluster")
           .withHint("Use 'isochrone revoke admin'.");
@@ -200,6 +210,7 @@ record RoleChanges(
     long id = context.random() | 1;
     SqlObject role = edit.schema().role(name).orElseThrow();
     edit.put(role.spec(), role.definition().withId(id));
+    // PASSWORD NULL for a role that has no user in the cluster: there is no password to take away.
     if (password.isEmpty() && !access.policy().users().containsKey(name)) {
       return;
     }
@@ -210,6 +221,8 @@ record RoleChanges(
       edit.authority()
           .afterCommit(schema -> schema.object(id).isPresent(), access.preparePassword(name, next));
     } catch (SqlException e) {
+      // The failure is only a warning if access control is off (there is no caller), and the role
+      // has no user yet, whose old password would stay in force.
       if (access.caller().isPresent() || access.policy().users().containsKey(name)) {
         throw e;
       }
@@ -221,6 +234,11 @@ record RoleChanges(
     }
   }
 
+  /**
+   * Changes the stored settings of a role. Each role may change its own, except for its limits.
+   * Only a superuser may change the limits of the current role or of the login, so {@code SET ROLE}
+   * is no way around them.
+   */
   private void configure(String name, UnaryOperator<Map<String, String>> change) {
     boolean isOwn = name.equals(edit.authority().user());
     require(isOwn || canManage(name), "alter role");
@@ -233,6 +251,14 @@ record RoleChanges(
     put(name, old.withSettings(settings));
   }
 
+  /**
+   * Grants or revokes memberships. The current role must be able to manage each granted role, or
+   * have the admin option on it. That option does not count for a role that is a superuser. A grant
+   * that would make a cycle is refused.
+   *
+   * <p>{@code isOption} means {@code WITH ADMIN OPTION} in a grant. In a revocation it means {@code
+   * ADMIN OPTION FOR}, which keeps the membership.
+   */
   private void change(Membership statement) {
     for (String role : Lists.transform(statement.roles(), this::resolve)) {
       require(
@@ -240,6 +266,8 @@ record RoleChanges(
               || (!roles().isSuperuser(role)
                   && roles().hasAdminOption(edit.authority().user(), role)),
           "change the members of role \"" + role + "\"");
+      // The role is a predefined one that gives actions on the cluster, such as pg_monitor, or is a
+      // member of such a role.
       if (roles().memberships(role).stream().anyMatch(ClusterRoles::has)) {
         requireActionsOf(role);
       }

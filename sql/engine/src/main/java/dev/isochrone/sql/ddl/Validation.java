@@ -85,7 +85,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   /**
    * Stops the writers that don't know a part, in case the change that added the part has failed to
    * stop them. It raises the revision of the table, and of a foreign key's parent, in a change that
-   * commits by itself. That is impossible if the session's transaction has used these tables. That
+   * commits by itself.
+   *
+   * <p>That is impossible if the session's transaction has used these tables: it depends on their
+   * definitions, as after a write or a lock, or it has closed them, or its DDL involves them. That
    * transaction then makes the change itself, and so closes the tables.
    */
   static void fence(Editor editor, Table table, Part part) {
@@ -108,15 +111,21 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
         .run(edit -> tables.forEach(each -> edit.change(each, TableDefinition::revised)));
   }
 
-  /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
+  /**
+   * Like {@link #run}, but a failure leaves the part enforced and not valid. It takes three steps.
+   * If the part is a home key, the table first gets the homes of its parent. Then {@code
+   * DomainTasks} runs {@code checkRows} here, and arranges the same in the table's other residency
+   * domains. Last, the part is marked as valid.
+   */
   void attempt(Editor editor) {
     ChildHomes.followKey(editor, table, get(editor.view()));
     Edit view = editor.view();
     boolean movesRows = isHomeKey(view, table, get(view));
     DomainTasks.validate(editor, new Validation(view.current(table), get(view), notNull));
     editor.run(edit -> {
-      // Another session may have dropped the key that gave the homes. This key then gives them now,
-      // but the check above has not moved the rows.
+      // This key was no home key when the rows were checked, so they were not moved. But another
+      // session may since have dropped the key that gave the homes. This key then gives them now,
+      // and must not become valid with rows away from their parents.
       if (!movesRows && isHomeKey(edit, table, get(edit))) {
         throw gone();
       }
@@ -135,6 +144,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     Context context = view.context();
     Table current = view.current(table);
     Part stored = get(view);
+    // A table that stays empty has no rows to check or index.
     if (!(stored instanceof Part.ForeignKey) && keepEmptyIfNeverWritten(editor, current)) {
       return;
     }
@@ -207,7 +217,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   /**
    * Keeps a table that has never had rows empty until the commit, which needs no pass and is
    * cheaper than closing it. Returns whether that has worked. It is only for a statement that is
-   * its own transaction, because such a hold ends after seconds.
+   * its own transaction, because such a hold ends after seconds. That transaction must not have
+   * written or locked rows of the table ({@code isDependency}).
    */
   private static boolean keepEmptyIfNeverWritten(Editor editor, Table table) {
     return editor
@@ -239,14 +250,16 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   }
 
   /**
-   * Indexes the newest versions of some rows. The first attempt takes no locks on them. After a
-   * conflict, smaller batches wait for the locks.
+   * Indexes the newest versions of some rows, while others may write them. The first attempt takes
+   * no locks on them; its commit fails if one has changed. After a conflict, smaller batches wait
+   * for the locks.
    */
   private void fill(Editor editor, Index index, List<Key> keys) {
     try {
       fill(editor.context(), index, keys, Guard.VALIDATE);
     } catch (SqlException e) {
-      // A duplicate may have been changed since it was read.
+      // Without locks, a duplicate is not certain: one of its two rows may have been changed since
+      // it was read. So it counts only if the attempt with locks meets it again.
       if (!canDivide(e, keys) && !e.state().isDuplicateKey()) {
         throw e;
       }
@@ -308,7 +321,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     } else if (Reference.ofHomes(edit.schema(), edit.current(table))
         .filter(homes -> homes.key().number() == stored.number())
         .isPresent()) {
-      // Record from when on the rows are in the homes of their parents.
+      // The part is the foreign key that ties the rows to the homes of their parents. Record from
+      // when on the rows are in those homes.
       edit.change(
           table,
           each -> each.withLocality(each.locality().map(own -> own.withTie(edit.store().now()))));
@@ -329,7 +343,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   /**
    * Finds the part in the present schema, even if another session has renamed it. Empty if it was
-   * dropped.
+   * dropped. An index is recognised by the id of the hidden table with its entries. Any other part
+   * must be equal, apart from its name and its validity.
    */
   private Optional<Part> find(Edit edit) {
     return edit.schema().table(table.id()).stream()

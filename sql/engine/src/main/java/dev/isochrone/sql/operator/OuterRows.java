@@ -93,6 +93,16 @@ final class OuterRows implements Node.Cursor {
     return rounds == null ? rows.next() : rounds.next();
   }
 
+  /**
+   * Decides whether to spool. A table in memory never needs it. For a spilled table, the decision
+   * waits until single searches have read so much that a pass over the whole table pays.
+   *
+   * <p>Spooling then needs outer rows that can be read ahead and stored, and whose searches can be
+   * computed ahead. So there must be values to search for, and the outer node must have outputs to
+   * store. The outer node must not be volatile, as with {@code nextval}, because it runs further
+   * than the query may need. And no value may have a subquery that runs for each row, because each
+   * value is computed twice.
+   */
   private void spoolIfCheaper(HashTable table) {
     if (!(table.rows() instanceof SpilledIndex spilled)) {
       maySpool = false;
@@ -107,7 +117,10 @@ final class OuterRows implements Node.Cursor {
     }
   }
 
-  /** Whether a node only scans and combines tables, so that nothing can rely on its order. */
+  /**
+   * Whether a node only scans and combines tables, so that nothing can rely on its order. All its
+   * leaves must be table scans, and no node in it may sort rows or compute window functions.
+   */
   private static boolean isUnordered(Node node) {
     return node.allNodes()
         .allMatch(each ->
@@ -155,6 +168,8 @@ final class OuterRows implements Node.Cursor {
       }
       if (in == null) {
         return false;
+      // While the present round returns its rows, the next one is collected in steps, GROWTH times
+      // as fast. So the next round is empty only if the input has ended.
       } else if (returned++ % ROWS_PER_STEP == 0) {
         collect(GROWTH * ROWS_PER_STEP);
       }
@@ -214,7 +229,12 @@ final class OuterRows implements Node.Cursor {
         queues.get(keepsOrder ? 0 : spilled.partOf(hash.orElse(0))).add(Rounds.this::write);
       }
 
-      /** The next row, whose search is prepared; null at the end. */
+      /**
+       * The next row, whose search is prepared; null at the end. The preparation happens when a
+       * queue gives its first row. If the order is kept, it computes the answers to all searches of
+       * the round. Otherwise it loads the queue's part of the hash table into memory, if that part
+       * fits.
+       */
       @Nullable ByteReader next() {
         ByteReader in = reader.next();
         for (; in == null && next < queues.size(); next++) {

@@ -304,7 +304,9 @@ public record ObjectDefinition(
 
   /**
    * Whether it needs the format of localities: it has a locality, or is a sequence with settings
-   * that only this format stores.
+   * that only this format stores. Those are a count of setbacks (events such as failovers, which
+   * can lose a counter's last writes), the homes of a regional sequence, and a {@code CACHE} other
+   * than 1.
    */
   boolean needsLocalities() {
     return body instanceof SequenceDefinition sequence
@@ -366,7 +368,9 @@ public record ObjectDefinition(
 
   /**
    * The lowest format level at which a cluster may store it. The first test that matches decides,
-   * so features of higher levels must be tested first.
+   * so features of higher levels must be tested first. The first two tests give level 5, and {@code
+   * DEFINITIONS} is level 3. All others give level 4, so their order among each other does not
+   * matter.
    */
   public int formatLevel() {
     if (shape().filter(TableDefinition::isInPartitioning).isPresent()) {
@@ -410,8 +414,10 @@ public record ObjectDefinition(
   }
 
   /**
-   * Whether it needs the format feature {@code MORE_EXTENSIONS}, for an extension, a type or an
-   * index.
+   * Whether it needs the format feature {@code MORE_EXTENSIONS}. That is so for an extension of
+   * that feature, for an object with a column of one of its types, and for a function that takes a
+   * {@code record} or has such a type. It is also so for a table with an exclusion constraint, or
+   * with an index whose key columns or operator classes need the feature.
    */
   private boolean hasMoreExtensions() {
     return (body instanceof Extension extension
@@ -431,6 +437,8 @@ public record ObjectDefinition(
 
   /**
    * Whether the index has a key column whose type can be indexed only with {@code MORE_EXTENSIONS}.
+   * Those are the types that contain a {@code tsvector} or a composite type. A plain {@code
+   * tsvector} in an inverted index does not count, because that needs no such feature.
    */
   private boolean hasNewKeys(IndexShape shape) {
     return columns().stream()

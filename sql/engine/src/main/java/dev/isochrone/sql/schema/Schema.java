@@ -135,6 +135,8 @@ public final class Schema {
   private List<Relation> buildRelations(SqlObject object) {
     ObjectDefinition.Body body = object.definition().body();
     if (body instanceof TableDefinition) {
+      // The first function finds the hidden table of an index. A copy gets none, because the ids in
+      // its definition are those of its original's indexes.
       Table table =
           new Table(
               object,
@@ -150,6 +152,10 @@ public final class Schema {
     return body instanceof ObjectDefinition.Query query ? List.of(view(object, query)) : List.of();
   }
 
+  /**
+   * Present if the table stores the rows of a materialized view. The view's query is in the
+   * definition of a hidden table that this one owns. If there are several, the newest counts.
+   */
   private Optional<Materialization> materialization(SqlObject table) {
     return ownedBy(table)
         .filter(state ->
@@ -176,6 +182,10 @@ public final class Schema {
         .filter(any -> !table.isCopy()); // A restored copy has the id of its original.
   }
 
+  /**
+   * The usable foreign keys of a table. A key is left out if its parent is gone, or has no unique
+   * index on the referenced columns. A copy has none, because its keys are those of its original.
+   */
   private List<Reference> findParents(int childOid) {
     List<Reference> references = new ArrayList<>();
     if (relation(childOid).orElse(null) instanceof Table child && !child.object().isCopy()) {
@@ -250,6 +260,11 @@ public final class Schema {
    * Finds the database's default collation. The default database need not have a stored definition,
    * so its oldest table that was made under the default tells the collation. Empty while there is
    * neither a definition nor such a table.
+   *
+   * <p>The candidates are the definitions of the database, and then its tables by age. A definition
+   * without a collation means C. A table that a restore or an undrop has brought from a database
+   * with another default is passed over, because {@code admit} has changed its derivation from
+   * {@code DEFAULT}.
    */
   private Optional<Collation> findCollation() {
     return Streams.concat(
@@ -357,7 +372,11 @@ public final class Schema {
     return definitions.withId(id);
   }
 
-  /** The object that defines a relation or an enum type. For an index, that is its table. */
+  /**
+   * The object that defines a relation or an enum type. For an index, that is its table. An OID
+   * below {@code FIRST_OID} is built in. It has an object only if it is the type of an extension
+   * that the database has created, and that extension is the object.
+   */
   public Optional<SqlObject> objectWithOid(int oid) {
     return oid < SqlObject.FIRST_OID
         ? Types.withOid(oid)
@@ -368,8 +387,8 @@ public final class Schema {
   }
 
   public Optional<Relation> relation(String schema, String name) {
-    // Names can collide if a table was created outside SQL. The older relation keeps the name, but
-    // an index yields.
+    // Names can collide if a table was created outside SQL. The relations come oldest first, and
+    // the older one keeps the name. But if that is an index, the newer relation gets the name.
     return named(schema, name)
         .flatMap(this::relationsOf)
         .filter(relation -> relation.name().equals(name))
@@ -473,6 +492,7 @@ public final class Schema {
    * OID of its relation.
    */
   public Optional<Type> type(int oid) {
+    // An array type has the OID after that of its element type. Both OIDs lead to the same object.
     return objectWithOid(oid)
         .flatMap(definitions::typeOf)
         .filter(type ->

@@ -89,8 +89,9 @@ public final class ForwardedRun {
 
           @Override
           public Optional<Long> takeDrawnId(Sequence sequence) {
-            // The gateway draws the ids of a sequence with one counter, so that they ascend in a
-            // session.
+            // A sequence with one stripe has one counter for all regions. The gateway draws its ids
+            // ahead and sends them along, so that they ascend in a session. If it has sent none, or
+            // they are used up, the statement goes back.
             if (sequence.definition().stripes() == 1 && !drawnIds().containsKey(sequence.oid())) {
               throw needsSession();
             }
@@ -124,9 +125,12 @@ public final class ForwardedRun {
     try {
       return isCurrent.getAsBoolean() ? run.runAndCommit(isCurrent) : Bytes.EMPTY;
     } catch (SqlException e) {
-      // An error is reported if the commit may have had an effect, or if it is an error of the data
-      // that the gateway would get too. Any other error hands the statement back. So does one with
-      // a position, which would refer to another text than the client's.
+      // An error is final, and so reported, in two cases. After the commit has begun, it is final
+      // unless the commit has certainly had no effect, because the gateway must not run the
+      // statement twice. Before that, it is final only if the gateway would get it too: it is an
+      // error of the data, such as a violated constraint, no refusal has caused it, and the gateway
+      // still has the same tables and grants. It also must have no position, which would refer to
+      // another text than the client's. Any other error hands the statement back.
       boolean isFinal =
           run.isCommitting
               ? !REFUSED_COMMITS.contains(e.state())

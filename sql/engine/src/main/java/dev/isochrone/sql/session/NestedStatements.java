@@ -251,7 +251,9 @@ final class NestedStatements implements Host {
 
   /**
    * Runs a query, write or call. In a volatile function it becomes a nested statement, which sees
-   * the writes so far. Otherwise it reads at its caller's snapshot.
+   * the writes so far. At READ COMMITTED, that statement runs again after a conflict, with a
+   * current plan and its locks. Without a session, it runs only once. In other functions, the
+   * command reads at its caller's snapshot.
    */
   private Returned runCommand(
       Prepared prepared, @Nullable Object[] values, long rowsMax, boolean isVolatile) {
@@ -324,8 +326,10 @@ final class NestedStatements implements Host {
     try {
       return session().start(prepared, new Object[0], Long.MAX_VALUE);
     } finally {
-      // The nested statement has announced that it needs a new snapshot. This call takes that
-      // snapshot, which the outer statement would get otherwise.
+      // The nested statement has announced that it needs a new snapshot, and the next use of the
+      // transaction takes one. If that statement has not used the transaction, this call does.
+      // Otherwise the outer statement would make the next use, and its snapshot would change while
+      // it runs.
       var _ = context.transaction();
     }
   }
@@ -393,6 +397,9 @@ final class NestedStatements implements Host {
       work.run();
       return Optional.empty();
     } catch (SqlException e) {
+      // The error passes the block if its SQLSTATE is never caught, if it may be due to running as
+      // a forwarded statement (mayCatch), or if it has ended the transaction, so that no savepoint
+      // is left.
       if (NEVER_CAUGHT.matcher(e.state().code()).matches()
           || !context.mayCatch(e)
           || !transaction.map(SqlTransaction::isOpen).orElse(true)) {

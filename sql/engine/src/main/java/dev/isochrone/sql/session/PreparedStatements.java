@@ -141,14 +141,19 @@ final class PreparedStatements {
         .toList();
   }
 
-  /** Takes a statement's table locks. It plans again if tables were replaced while it waited. */
+  /**
+   * Takes a statement's table locks. It plans again if tables were replaced while it waited. The
+   * new plan may need other locks, so it repeats until it has taken those of the present plan.
+   */
   void lockTables(Prepared prepared) {
     List<NamedLock> taken = List.of();
     while (!taken.equals(prepared.locks())) {
       taken = prepared.locks();
       for (NamedLock lock : taken) {
-        // Any stronger mode means that the statement writes or locks rows. If the transaction's DDL
-        // has changed the table, that needs a stronger table lock.
+        // Any stronger mode means that the statement writes or locks rows. A caller who may write
+        // no row of the table is refused before it can hold others up. If the transaction's DDL has
+        // changed the table, the transaction takes no row locks there, so it must raise its table
+        // lock to keep out all others that lock rows.
         if (lock.mode() != LockMode.ACCESS_SHARE) {
           context.store().checkWriter((int) lock.name().key());
           if (context.workspace().definitions().isEdited((int) lock.name().key())) {
@@ -188,6 +193,12 @@ final class PreparedStatements {
         context.authority().state());
   }
 
+  /**
+   * Plans a statement, which is null if its text is empty. A cursor and {@code COPY TO} get the
+   * plan of their query, but return no rows as a result. DDL and the statements of {@code Control},
+   * such as {@code SET} or {@code BEGIN}, need no planning, and get a plan without a command. The
+   * exception is {@code CALL}, which is planned like a query or write.
+   */
   private Prepared.Plan plan(@Nullable Statement statement, List<Type> types) {
     if (statement instanceof Control.Declare declare) {
       if (declare.query().with().hasWrites()) {
@@ -324,7 +335,9 @@ final class PreparedStatements {
   void remove(String name) {
     Kept removed = byName.get(name);
     if (removed != null) {
-      // If this request has added the name, there is nothing to undo any more.
+      // An empty entry in `before` means that this request has added the name. Removing the name
+      // restores that state, so the entry goes. Otherwise this notes the old statement, unless an
+      // earlier removal in this request has noted one.
       if (!before.remove(name, Optional.empty())) {
         before.putIfAbsent(name, Optional.of(removed));
       }

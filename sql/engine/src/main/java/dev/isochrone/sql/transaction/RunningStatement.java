@@ -73,8 +73,9 @@ public final class RunningStatement {
   private boolean isWriting;
 
   /**
-   * Whether a table was closed after it began, so that its snapshot may lack the newest rows. Never
-   * true in a validated transaction, where closing moves the snapshot.
+   * Whether a table was closed after the statement began, so that the statement's snapshot may lack
+   * the newest rows. Never true in a validated transaction, one whose commit checks all its reads,
+   * because closing moves the snapshot there.
    */
   private boolean predatesClosing;
 
@@ -152,7 +153,14 @@ public final class RunningStatement {
     stored.beginAttempts();
   }
 
-  /** Undoes an attempt, and begins the next one. Returns false if the statement can't run again. */
+  /**
+   * Undoes an attempt, and begins the next one. Returns false if the statement can't run again.
+   *
+   * <p>The rows of an undone attempt normally stay locked, so that they can't fail the next
+   * attempt. But if the attempt has ended to close tables, the holders of those tables' locks may
+   * be waiting for these rows, and closing would wait for those holders. So this method then frees
+   * the rows first.
+   */
   public boolean repeat() {
     if (attempts == null || !stored.undoAttempt()) {
       return false;
@@ -183,7 +191,10 @@ public final class RunningStatement {
     }
   }
 
-  /** Whether a further attempt would begin without this one's locks of a table's rows. */
+  /**
+   * Whether the statement can run again, and a further attempt would begin without this one's locks
+   * of a table's rows. That takes a transaction which can release single row locks.
+   */
   boolean canRepeat(TableSpec table) {
     return attempts != null && transaction.stored().table(table).canUnlock();
   }

@@ -97,6 +97,10 @@ public final class ViewStep {
   private Result run() {
     Progress from = Progress.read(transaction, view, Guard.NONE).orElse(null);
     TableSpec source = query.source().spec();
+    // The feed can't continue from the stored progress if there is none, if the source was replaced
+    // by another table, or if this region has no copy of the source. Nor can it if the lineage has
+    // changed. That is a number which differs between clusters, and changes with each failover,
+    // because a failover may take back rows that the view has counted.
     if (from == null
         || from.sourceId() != source.id()
         || !context.store().hasCopy(source)
@@ -107,6 +111,9 @@ public final class ViewStep {
     Progress reached = from;
     FeedPage page;
     boolean hasAdvanced;
+    // Reads pages until one is resolved: the changes so far are then exactly those up to its time,
+    // so they are whole transactions. It also stops if a page makes no progress. The view needs a
+    // refresh if changes are gone from the history (no page), are too many, or have large values.
     do {
       page = context.store().changes(source, reached.next()).orElse(null);
       if (page == null
@@ -180,6 +187,9 @@ public final class ViewStep {
   }
 
   private void apply() {
+    // `removed` and `added` have one share for each group: that of its changed rows before and
+    // after the changes. A view that aggregates adds their difference to the group's stored state.
+    // In other views, the new share is the whole group.
     Map<UUID, Share> removed = Maps.uniqueIndex(query.sharesOf(rows(before)), Share::group);
     Map<UUID, Share> added = Maps.uniqueIndex(query.sharesOf(rows(after)), Share::group);
     List<UUID> changed =

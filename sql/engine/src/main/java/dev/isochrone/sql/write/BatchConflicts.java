@@ -121,8 +121,9 @@ public final class BatchConflicts {
   }
 
   /**
-   * Notes an update that the caller will write later. If it shares a unique value with another
-   * unwritten update, their order matters, so this runs {@code flush} first.
+   * Notes an update that the caller will write later. An update that changes no input of a unique
+   * index needs no note. Otherwise its values are those that it gives up or takes. If it shares one
+   * with another unwritten update, their order matters, so this runs {@code flush} first.
    *
    * @return whether the results of {@code tryFind} for the later rows of the batch still hold. They
    * don't if the update takes a value for which the batch has searched
@@ -188,6 +189,8 @@ public final class BatchConflicts {
     }
     searched.clear();
     candidates.stream().flatMap(this::decidingValues).map(this::withoutHome).forEach(searched::add);
+    // A global table was searched in its first home. The caller gets each holder with the home of
+    // its own new row.
     return Streams.zip(
             rows.stream(),
             candidates.stream(),
@@ -243,8 +246,13 @@ public final class BatchConflicts {
   }
 
   /**
-   * Finds and locks the stored rows that conflict with the candidates. Returns false unless this is
-   * the plain case.
+   * Finds and locks the stored rows that conflict with the candidates. It first reads the values of
+   * the arbiters, without waiting for or keeping locks if the transaction allows that. {@code
+   * taken} then has the first value of each candidate that some row has, and {@code named} has the
+   * primary key of that row. Last, it locks these rows.
+   *
+   * <p>Returns false unless this is the plain case. It is not if a value has a writer, if a holder
+   * is locked, gone or large, or if a holder no longer has its value.
    */
   private boolean findHolders(List<Candidate> candidates) {
     Map<Value, LockedRow> stored =
@@ -269,7 +277,8 @@ public final class BatchConflicts {
       named.put(value, new Value(table.primary(), row));
     }
     Map<Value, LockedRow> holders = lock(named.values().stream(), mode);
-    // Two candidates that would update the same row are no plain case.
+    // Fewer holders than candidates with a holder means that two candidates would update the same
+    // row. That is no plain case.
     if ((mode.isWrite() && holders.size() < taken.size())
         || !holders.values().stream().allMatch(BatchConflicts::isSmallRow)) {
       return false;
@@ -319,8 +328,12 @@ public final class BatchConflicts {
 
   /**
    * Locks the values of the rows that will be inserted. A candidate may also conflict with an
-   * earlier one of the batch, which is plain only for {@code DO NOTHING}. Returns false unless this
-   * is the plain case.
+   * earlier one of the batch, which is plain only for {@code DO NOTHING}. The name has nothing to
+   * do with the index entries that are called claims.
+   *
+   * <p>Returns false unless this is the plain case. For that, all locks must be free, and no row
+   * may have taken one of the values since {@code findHolders}. Nor may a child of the same parent
+   * have one of them in another home, which {@code CrossHomeDuplicates} checks.
    */
   private boolean claim(List<Candidate> candidates) {
     Map<Value, Candidate> owners = new HashMap<>();
@@ -373,6 +386,8 @@ public final class BatchConflicts {
                   .filter(value -> requireNonNull(locked.get(value)).isNew())
                   .map(Value::key)
                   .toList();
+          // A row of a global table was locked under its keys in all homes, so all of these are
+          // released.
           undo.add(() -> target.unlock(index.isKey() ? HomeKeys.replicas(table, fresh) : fresh));
         });
     return locked;

@@ -63,7 +63,9 @@ record Duplicates(SqlTransaction transaction, Table table) {
       return new RowLocker(transaction, table)
           .decode(key, lock(new Value(table.primary(), key), mode));
     }
-    // Searches again if another row takes a value between the search and the locks.
+    // The search keeps no lock on a value that it finds free. So `claim` locks the values
+    // afterwards. If another row has taken one in between, it fails, and the search repeats. A
+    // transaction that can't unlock has locked each value during the search already.
     do {
       for (Value value : values) {
         Optional<@Nullable Object[]> holder =
@@ -108,6 +110,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
     List<Key> keys = new ArrayList<>(Lists.transform(rows, RowCodec::keyOf));
     for (Index index : table.allIndexes()) {
       // The expressions of other indexes must not fail for a row that is never inserted.
+      // Computes the entries only for arbiters, and for indexes of plain columns. The expressions
+      // of other indexes must not fail for a row that is never inserted.
       if (index.isUnique() && !index.isKey() && (index.isPlain() || arbiters.contains(index))) {
         List<Key> entries =
             rows.stream()
@@ -129,8 +133,10 @@ record Duplicates(SqlTransaction transaction, Table table) {
 
   /**
    * Locks all values in the order in which an insert would. If a row has taken the value of an
-   * arbiter meanwhile, it releases the new locks, and returns false. The name has nothing to do
-   * with the index entries that are called claims.
+   * arbiter meanwhile, it releases the new locks, and returns false. Only a new lock is tested:
+   * under an older lock, no other transaction can have taken the value, and its entry may be one
+   * that the search has found left over. The name has nothing to do with the index entries that are
+   * called claims.
    */
   private boolean claim(List<Value> values, List<Index> arbiters) {
     List<Value> claimed = new ArrayList<>();
@@ -163,8 +169,12 @@ record Duplicates(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Finds and locks the row that has a unique value. An entry whose row lacks the value is <b>left
-   * over</b>: the result is then empty, and the entry stays locked, to be replaced.
+   * Finds and locks the row that has a unique value. It reads the entry without keeping a lock, and
+   * then locks the row that the entry names, if that row still has the value.
+   *
+   * <p>If the row lacks the value, there are two explanations. Another transaction may have changed
+   * both in between, and the search then repeats. Or the entry is <b>left over</b>: the result is
+   * then empty, and the entry stays locked, to be replaced.
    */
   private Optional<@Nullable Object[]> findHolder(Index index, Key key, RowLockMode mode) {
     RowLocker rows = new RowLocker(transaction, table);
@@ -185,6 +195,11 @@ record Duplicates(SqlTransaction transaction, Table table) {
   /**
    * Locks an entry whose row seemed to lack its value, and checks that again. If the entry has
    * changed meanwhile, it unlocks the entry and returns false.
+   *
+   * <p>No second check is needed if the transaction had the entry locked all along: the lock is not
+   * new, or the transaction keeps every lock. Otherwise the entry is left over if it still exists,
+   * and the row that it names now lacks the value. That row is read without waiting, because the
+   * entry is locked.
    */
   private boolean isLeftOver(Value value, Predicate<@Nullable Object[]> hasEntry) {
     LockedRow entry = lock(value, RowLockMode.WRITE);
@@ -203,6 +218,9 @@ record Duplicates(SqlTransaction transaction, Table table) {
   /**
    * Finds the claims whose rows are gone, and are not being inserted. A claim is the entry that
    * reserves a unique value for all homes. The answer lasts while the claim is locked.
+   *
+   * <p>A transaction that can unlock asks for each row in the mode {@code NONE}, without waiting. A
+   * row that is skipped has a writer, who may be inserting it, so it does not count as gone.
    *
    * @param named the row that each claim names
    */

@@ -316,9 +316,12 @@ public final class RowWriter {
    */
   public void finish() {
     foreignKeys.finish();
-    // The statement no longer finds rows by their old keys, so the children of moved parents may
-    // now follow them, which changes their keys.
+    // While the statement ran, it could still lock or write rows by the keys in its snapshot. So
+    // the children of moved parents had to wait, because following their parents changes their
+    // keys. They may follow now.
     context.workspace().nesting().setNeedsKeys(false);
+    // If an outer statement has checks that must wait for its own end, all due checks are left to
+    // that statement.
     pending().filter(any -> !hasOuterChecks).ifPresent(PendingChecks::runDue);
     triggers.finish();
   }
@@ -397,6 +400,7 @@ public final class RowWriter {
 
   /** Checks a new row, and returns it with its key. */
   private @Nullable Object[] prepare(Table table, @Nullable Object[] row) {
+    // In a multi-master table that merges its writes, a counter or set is never null.
     for (int i = 0; table.spec().placement().isMerging() && i < table.columns().size(); i++) {
       SqlColumn column = table.columns().get(i);
       if (row[i] == null && table.spec().mergeTypeOf(column.field()).isPresent()) {
@@ -448,6 +452,8 @@ public final class RowWriter {
     Table table = writable(planned);
     checkBound(table, changes);
     SqlTransaction transaction = context.transaction();
+    // The homes of parent rows are cached. Those of tables that a trigger or function of this
+    // statement has edited may be outdated.
     homes.forgetParents(this::isEditedWithin);
     homes.onEdits(table, changes);
     if (phase.removes()) {
@@ -458,6 +464,8 @@ public final class RowWriter {
       putRows(table, changes);
     }
     for (Index index : table.allIndexes()) {
+      // A deferrable unique index takes duplicates for now, and they are checked later. Without
+      // pending checks, there is no later, so it is treated like any other index.
       if (index.isDeferrable() && pending().isPresent()) {
         postpone(
             PendingChecks.Check.ofDuplicates(index),
@@ -506,6 +514,9 @@ public final class RowWriter {
   /**
    * Fails if a trigger or function of this statement has changed one of the rows since the
    * statement read it. Writing over that change would lose it, and leave its index entries behind.
+   *
+   * <p>It also notes this statement's edit of the table, for the same check in the statements
+   * around it. The rows are read again only if a statement within this one has noted an edit.
    */
   private void checkUntouched(Table table, List<RowEdit> changes) {
     List<@Nullable Object[]> read = new ArrayList<>();
@@ -530,6 +541,10 @@ public final class RowWriter {
     }
   }
 
+  /**
+   * Deletes the old keys of deleted rows, and of rows whose key changes. A row that keeps its key
+   * is simply overwritten by {@code putRows}.
+   */
   private void removeRows(Table table, List<RowEdit> changes) {
     lockKeys(table, changes);
     ChunkWriter batcher = new ChunkWriter(context.transaction(), table.spec());
@@ -541,6 +556,10 @@ public final class RowWriter {
     batcher.flush();
   }
 
+  /**
+   * Stores the new versions. It first checks that each new or changed primary key is free. A key
+   * with a hidden, generated component needs no check.
+   */
   private void putRows(Table table, List<RowEdit> changes) {
     List<@Nullable Object[]> arriving = new ArrayList<>();
     for (RowEdit change : changes) {
@@ -589,6 +608,11 @@ public final class RowWriter {
     lockKeys(table, rows, Lists.transform(rows, RowCodec::keyOf));
   }
 
+  /**
+   * Takes the strongest lock on these rows. {@code former} has the keys that rows are leaving. The
+   * commit marks them, so that a statement which waits for one learns that its row has moved. A
+   * closed table has no other writers, and needs neither.
+   */
   private void lockKeys(Table table, List<@Nullable Object[]> rows, List<Key> former) {
     if (!rows.isEmpty() && !context.transaction().table(table.spec()).isClosed()) {
       new RowLocker(context.transaction(), table).lockKeys(rows);
@@ -613,6 +637,8 @@ public final class RowWriter {
         throw Violations.duplicate(table.primary(), row, context);
       }
     }
+    // Only saves a round trip, by locking the keys together with their claims, the index entries
+    // that reserve them in all homes. The next line makes the check.
     new LocksAhead(context, table).lockWithClaims(rows);
     int taken = new RowLocker(context.transaction(), table).claim(List.copyOf(keys));
     if (taken >= 0) {

@@ -250,8 +250,10 @@ public record ClusterView(
   }
 
   /**
-   * Describes who leads a partition. If this node leads it, the last part says why it serves no
-   * writes now, or why its split or merge waits.
+   * Describes who leads a partition. If this node leads it, the last part is the first of three
+   * obstacles: the replica takes no writes now ({@code checkWritable}), the node may serve none
+   * ({@code checkFence}), or the partition can't give slots away yet, so that its split or merge
+   * waits ({@code checkGive}).
    */
   private ReplicaStatus.Leadership leadership(int partition, PartitionReplica replica) {
     return new ReplicaStatus.Leadership(
@@ -300,7 +302,16 @@ public record ClusterView(
 
   /**
    * Describes how far the changes of other regions' partitions have arrived at a replica. It leaves
-   * out the partitions that have merged into others.
+   * out the partitions that have merged into others. With {@code isBrief}, it lists only the
+   * slowest sender of each region, and the senders whose freeze is withheld.
+   *
+   * <p>A sender that has restarted may be on older disks, and may have lost changes that another
+   * region has. Until its disks are verified, its freeze is <b>withheld</b>, so it does not count,
+   * and its {@code verifiedFrontier} stays where it was. The lag is computed from the plain
+   * frontier, which goes on.
+   *
+   * <p>The received freeze and the resolved time are those of the sender's whole region, so they
+   * are equal for all its partitions.
    */
   private List<ReplicaStatus.Arrived> arrivals(PartitionMetadata metadata, boolean isBrief) {
     Set<OriginPartition> slowest = isBrief ? slowestOrigins(metadata) : Set.of();

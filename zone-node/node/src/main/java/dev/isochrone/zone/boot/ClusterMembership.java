@@ -265,7 +265,8 @@ public final class ClusterMembership implements AutoCloseable {
 
   /**
    * Returns where the logs on the disk end. If an earlier start was never confirmed, it returns the
-   * positions from that start's note, because the logs may have been completed since.
+   * positions from that start's note. The other members have since sent this node the entries that
+   * its disk lacked, so the present ends would hide that the disk was an older copy.
    */
   private static Optional<SortedMap<Integer, LogPosition>> readLogs(
       DataDirectory data, DirectoryCache cache, Region region) throws IOException {
@@ -303,7 +304,9 @@ public final class ClusterMembership implements AutoCloseable {
         scheduler,
         () -> {
           // Report only after a controller has checked the disk. The disk would otherwise be
-          // compared with entries that this run has added.
+          // compared with entries that this run has added. And report only once the start note is
+          // gone, because the next start would register the note's old positions, which would look
+          // like an older disk.
           if (isConfirmed && deleteStartNote()) {
             logReporter.send(data.cluster().orElseThrow(), data.node(), running);
           }
@@ -348,7 +351,8 @@ public final class ClusterMembership implements AutoCloseable {
   /**
    * Registers the node, unless it already runs from another copy of this disk. Such a clone must
    * not register, because its addresses would replace those of the node. The check first waits
-   * briefly for a current directory, which has the node's address.
+   * briefly for a current directory, which has the node's address. A new disk, or one without any
+   * directory, registers without the check.
    */
   private void registerUnlessCloned() {
     var _ =
@@ -415,7 +419,9 @@ public final class ClusterMembership implements AutoCloseable {
    */
   private void onRefused(Refusal refusal) throws IOException {
     if (refusal.kind() == RefusalKind.NEVER) {
-      // The refusal may be due to outdated positions, so register again if the logs have grown.
+      // The controllers may have taken the disk for an older copy only because the previous process
+      // was still appending when this one read the positions. So register again if the logs have
+      // grown. Once the node has started, its own appends would count, so the refusal stands.
       if (!acceptance.isDone() && hasNewLogs()) {
         register();
         return;
@@ -438,12 +444,19 @@ public final class ClusterMembership implements AutoCloseable {
       lastLoggedError = error;
       LOG.info("node {} is not registered yet: {}", report.node().id(), error);
     }
+    // A disk that was accepted before starts alone once it has waited for the controllers. A disk
+    // of an older release has logs, but no note of its acceptance. It starts alone after the first
+    // attempt that fails.
     if (data.isOfOlderRelease() || (data.isAccepted() && hasWaited())) {
       startAlone();
     }
     registerLater();
   }
 
+  /**
+   * Whether the node has waited long enough to start alone. It waits longer while any controller
+   * answers, because a leader that can check the disk is then likely to come.
+   */
   private boolean hasWaited() {
     boolean isAnyAnswering =
         controllerHealth.status().stream().anyMatch(controller -> controller.silent().isZero());

@@ -63,7 +63,11 @@ public final class ExpiryFeature implements NodeFeature {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(30);
 
-  /** After a pass, the thread rests this many pauses for each slice that had nothing to delete. */
+  /**
+   * After a pass, the thread rests this many pauses for each full slice that had nothing to delete.
+   * So it spends most of its time resting if the tables are large and few rows expire. A slice is
+   * <b>full</b> if further rows follow it.
+   */
   private static final int REST_FACTOR = 4;
 
   /**
@@ -145,6 +149,8 @@ public final class ExpiryFeature implements NodeFeature {
       }
     }
     String work = "the expiry of " + table.label();
+    // An exception takes precedence over an obstacle. With neither, onEnd clears the table's entry
+    // in the stalls.
     if (failure == null && obstacle.isPresent()) {
       stalls.onFailure(work, obstacle.get());
     } else {
@@ -177,6 +183,9 @@ public final class ExpiryFeature implements NodeFeature {
    * Deletes the expired rows of a slice. The rows of a transactional table that SQL defines go
    * through a transaction. All other rows, and the chunks that store large values, are deleted by
    * an ordinary write.
+   *
+   * <p>Each deletion has the condition that its row still has the version that was read. Both ways
+   * check it, so a row that was renewed meanwhile survives.
    */
   private void delete(PartitionReplica leader, TableSpec table, List<Mutation> deletions)
       throws FormatException, RefusedException {
@@ -210,6 +219,8 @@ public final class ExpiryFeature implements NodeFeature {
   private void expire(TableSpec table, Map<Key, Version> rows) throws RefusedException {
     var outcome = defined.expire(table, rows, TimeLimit.in(TRANSACTION_TIMEOUT, gateway.ticker()));
     await(CompletableFuture.anyOf(outcome, stopped), TRANSACTION_TIMEOUT.multipliedBy(2));
+    // The node stops, or the transaction has not answered in twice its timeout. Any rows that
+    // remain wait for the next pass.
     if (!outcome.isDone()) {
       return;
     }
@@ -226,6 +237,9 @@ public final class ExpiryFeature implements NodeFeature {
       Refusal refusal = e.refusal();
       boolean isTimeout = refusal.code() == RefusalCode.DEADLINE_PASSED;
       timeouts = isTimeout ? timeouts + 1 : 0;
+      // Ends the sweep of this partition after too many timeouts in a row, or after another refusal
+      // that may pass by itself. What remains is an earlier timeout or a permanent refusal. Either
+      // may be due to a single row, so the rows are halved until that row is alone.
       if (isTimeout ? timeouts >= TIMEOUTS_MAX : refusal.kind() != RefusalKind.NEVER) {
         obstacle = Optional.of(Stalls.Cause.waiting(refusal.message()));
         throw e;
@@ -234,7 +248,8 @@ public final class ExpiryFeature implements NodeFeature {
         return;
       }
       for (var half : Iterables.partition(rows.entrySet(), (rows.size() + 1) / 2)) {
-        // Retries can take minutes, in which the ttl may change.
+        // Retries can take minutes, in which the ttl may change. The rows were chosen under the old
+        // definition, so they are deleted only while the table is unchanged.
         if (gateway.directory().table(table.id()).equals(Optional.of(table)) && !stopped.isDone()) {
           expire(table, ImmutableMap.copyOf(half));
         }
@@ -242,6 +257,7 @@ public final class ExpiryFeature implements NodeFeature {
     }
   }
 
+  /** Notes that expired rows stay until the user acts. {@code next} says what to do. */
   private void onKept(String cause, String next) {
     obstacle = Optional.of(new Stalls.Cause(cause, next, /* isFailure= */ false));
   }

@@ -58,6 +58,11 @@ record FeedRows(
           "a migration or large transaction is committing; retry in a moment",
           Duration.ofMillis(50));
 
+  /**
+   * Finds the rows of a feed. A prefix with a whole partition key has exactly one home. Any other
+   * feed has all homes of the table whose rows residency allows in this region, without those that
+   * the consumer leaves out. Refused if the table keeps no history, or is sealed.
+   */
   static FeedRows locate(Directory directory, Region region, TableSpec table, FeedScope scope)
       throws RefusedException {
     Checks.require(Moments.checkWindow(table));
@@ -82,8 +87,10 @@ record FeedRows(
 
   /**
    * Refuses a feed that must name a residency domain and names none of the table's, or that names a
-   * domain needlessly. Also refuses if this region does not hold all the rows, and then names a
-   * region that does.
+   * domain needlessly. A feed must name one if the table's rows stay in the domains of their homes,
+   * unless the feed is within one partition key.
+   *
+   * <p>Also refuses if this region does not hold all the rows, and then names a region that does.
    */
   Optional<Refusal> checkHeld() {
     Set<DomainName> domains = table.placement().homeDomains();
@@ -113,6 +120,11 @@ record FeedRows(
                             .formatted(table.label()))));
   }
 
+  /**
+   * Whether a region stores copies of all the feed's rows. Beyond one partition key, the region
+   * must have all rows of its own residency domain, and that must be the feed's domain if the feed
+   * names one.
+   */
   private boolean isHeldBy(Region other) {
     // A feed within one partition key has exactly one home.
     return place.partitionKey().isPresent()
@@ -149,6 +161,12 @@ record FeedRows(
         && slots.last() >= scope.shard().first().number();
   }
 
+  /**
+   * Whether the feed shows a row. The row must be in the shard, and have the prefix. It must not be
+   * a row of another residency domain, which a relocation leaves in this region's stores for some
+   * time. And its present home must not be one that the consumer leaves out; the rows of a
+   * multi-master table have no home to test.
+   */
   boolean contains(StoredKey key) {
     int slot = key.slot().orElseThrow().number();
     return isInShard(new SlotRange(slot, slot))
@@ -163,7 +181,8 @@ record FeedRows(
 
   /**
    * Whether rows have moved into the feed after this home version, from a home that the feed leaves
-   * out.
+   * out. {@code former} has the former homes of some rows, each with the home version at which it
+   * lost them.
    */
   boolean hasGainedRowsAfter(int version) {
     return homes.stream()

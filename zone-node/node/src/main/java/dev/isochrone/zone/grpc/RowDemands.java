@@ -202,6 +202,11 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return new Demand(READ_AND_HISTORY, target, AuditLevel.ALL, max -> List.of(), "");
   }
 
+  /**
+   * The target of a scan or feed. If the table has homes, and the range is valid and lies within
+   * one partition key, the target has only that key's home. In every other case it has all homes of
+   * the table, or of the named domain.
+   */
   private Target range(String name, Optional<ScanRange> range, String domain) {
     return target(
         name,
@@ -249,8 +254,9 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   /**
    * All rows of the table with this name, for a request that also names the table's id. If this
    * node knows another table under that name, the target is an unknown table, because residency and
-   * homes may differ. An id that the table had before a load still counts, because loads change
-   * neither.
+   * homes may differ. Such a target has only a name, so no grant with a condition on those can be
+   * met through the other table. An id that the table had before a load still counts, because loads
+   * change neither.
    */
   public Target tableIfCurrent(String name, int id) {
     Optional<TableName> parsed = name(name);
@@ -350,6 +356,13 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
         "");
   }
 
+  /**
+   * The target for some rows of the table with this name. An invalid name gives the whole cluster,
+   * which only grants without conditions cover. A name without a table gives a target that has only
+   * that name.
+   *
+   * @param homes computes the homes of the rows, only when they are needed
+   */
   private Target target(String text, Function<TableSpec, Set<Region>> homes) {
     Optional<TableName> name = name(text);
     if (name.isEmpty()) {
@@ -365,6 +378,10 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
         : Target.of(table.get(), () -> homes.apply(table.get())).with(statusOf(table.get()));
   }
 
+  /**
+   * The homes of the rows with these keys. They are all homes of the table if it is multi-master,
+   * or if any key can't be placed.
+   */
   private Set<Region> homes(TableSpec table, List<Key> keys) {
     if (!table.placement().locality().isHomed()) {
       return directory.homes(table);

@@ -46,8 +46,10 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
   private ReplicaStatus.Link links(LinkStatus link, PartitionMetadata metadata) {
     Optional<PeerProgress> progress =
         Optional.ofNullable(metadata.parts().peers().get(link.peer().origin()));
-    // The link has what the peer has told this leader, as a position that the lineage turns into a
-    // sequence of the outbox. The metadata has what the log has recorded. The greater one counts.
+    // Two sources say how far the peer has come. The link has what the peer has told this leader.
+    // That is a position, and the lineage, which knows how the outbox was renumbered, turns it into
+    // a sequence of the outbox. The metadata has the sequence that the log has recorded, perhaps
+    // under an earlier leader. The greater one counts.
     long acknowledged =
         Math.max(
             metadata.lineage().sequence(link.acknowledged()),
@@ -76,9 +78,10 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
   }
 
   /**
-   * How many rows a copy of all rows still has to put into the outbox. This is an estimate, because
-   * the counts include deleted rows. A copy has the rows that this region wrote, and all rows of
-   * multi-master tables.
+   * How many rows a copy of all rows still has to put into the outbox; 0 if the peer needs no copy.
+   * This is an estimate, because the counts include deleted rows. A copy has the rows that this
+   * region wrote, and all rows of multi-master tables. All of these are missing until the copy has
+   * begun. After that, the rows that it has handled are subtracted.
    */
   private static long missingRows(PeerProgress progress, PartitionMetadata metadata) {
     if (progress.state() != PeerProgress.State.NEEDS_BOOTSTRAP && !progress.isCopying()) {
@@ -98,6 +101,7 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     return Math.max(0, rows - progress.copy().orElseThrow().rows());
   }
 
+  /** Only the rule of a multi-master table has a policy, which says how writes are combined. */
   private static boolean isMultiMaster(int tableId, PartitionMetadata metadata) {
     ActiveRule rule = metadata.parts().rules().get(tableId);
     return rule != null && rule.policy().isPresent();
@@ -157,6 +161,7 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     return Math.round((ticker.nanos() - link.sinceNanos()) / NANOS_PER_MILLI);
   }
 
+  /** The age of a time. Empty for {@code MIN}, which means that the time is not known. */
   private Optional<Duration> lag(HlcTimestamp frontier) {
     return frontier.equals(HlcTimestamp.MIN)
         ? Optional.empty()

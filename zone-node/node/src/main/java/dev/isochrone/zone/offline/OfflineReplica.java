@@ -73,11 +73,14 @@ public final class OfflineReplica {
             .flatMap(saved -> saved.directory().region(node.region()));
     List<OriginPartition> noted = notedPartitions(node, region);
     for (OfflineLog log : OfflineLog.list(node.raft())) {
-      // A log lacks its first commands if it was purged, or began with a fetched state.
+      // A log names its partitions in its first commands. But it lacks those if it was purged, or
+      // began with a fetched state. So each partition with a note is a candidate for every log, and
+      // isFollowing picks its log.
       Set<OriginPartition> candidates = partitions(log, keys);
       candidates.addAll(noted);
       for (OriginPartition self : candidates) {
-        // A divided log still has the entries of partitions that have left it, or this node.
+        // A divided log still has the entries of partitions that have left it, or this node. The
+        // notes rule out the first kind, and the missing files the second.
         Path files = node.partition(self.partition());
         if (isFollowing(node, self, log) && Files.exists(files)) {
           boolean isForked =
@@ -102,7 +105,11 @@ public final class OfflineReplica {
         .toList();
   }
 
-  /** Whether a partition follows this log. True unless the node's notes name another log for it. */
+  /**
+   * Whether a partition follows this log. True unless the node's notes name another log for it. A
+   * note has the number of a log. Its Raft group follows from that number and the cluster's id, so
+   * the answer is also true if the disk knows no cluster.
+   */
   private static boolean isFollowing(DataDirectory node, OriginPartition self, OfflineLog log) {
     Optional<Integer> noted = node.logNotes().log(self.partition());
     return noted.isEmpty()
@@ -113,8 +120,10 @@ public final class OfflineReplica {
   }
 
   /**
-   * Finds the partitions of a log by the commands that give them their identities. In a shared log
-   * these are all near the beginning, so damage further on is ignored once any partition is found.
+   * Finds the partitions of a log by the {@code Init} commands that give them their identities. The
+   * search ends at the first entry that is not shared, provided that it has found a partition by
+   * then. In a shared log the commands are all near the beginning, so damage further on is ignored
+   * once any partition is found.
    */
   private static Set<OriginPartition> partitions(OfflineLog log, Keyring keys) throws IOException {
     Set<OriginPartition> found = new TreeSet<>();

@@ -245,6 +245,11 @@ public final class RowReads {
       return replica == other.replica && level() == other.level();
     }
 
+    /**
+     * Whether serving the read may block on the disk. That is so if the row is not in memory. It is
+     * also so while a staged commit writes a patch into the table, because a strong read then gets
+     * the row from the history, without the patch.
+     */
     boolean needsDisk() {
       return row.table().patchedSince().isPresent() || replica.store().needsDisk(row.place().key());
     }
@@ -279,8 +284,11 @@ public final class RowReads {
   }
 
   /**
-   * Serves a read once the prepared transactions that write its row are decided. Other partitions
-   * may already show such a transaction's writes.
+   * Serves a read once the prepared transactions that write its row are decided. Such a transaction
+   * may have committed already, and other partitions may already show its writes. Without the wait,
+   * a caller could see the transaction there, and then miss it here.
+   *
+   * @param refusal present if the confirmation of leadership has failed
    */
   private void serveDecided(LeaderRead read, Optional<Refusal> refusal, ReadCallback callback) {
     List<OpenTransactions.Prepared> writers =
@@ -313,6 +321,8 @@ public final class RowReads {
     ReadLevel readLevel = request.levelFor(row.table());
     Consistency level = readLevel.consistency();
     Optional<Refusal> refusal = replicaStaleness.validateSession(request.header(), readLevel);
+    // Refuses a caller that knows of a move of homes which this node does not know yet. This node
+    // might otherwise serve the read at the row's former home.
     if (refusal.isEmpty() && level != Consistency.EVENTUAL) {
       refusal = row.checkNotBehind(request.header());
     }
@@ -322,6 +332,9 @@ public final class RowReads {
     }
     return switch (level) {
       case EVENTUAL -> {
+        // The local replica answers, with two exceptions. If the table limits its copies and this
+        // region has none, the read goes to the leader in the home. If this region's copy is on
+        // other nodes, it goes to the leader in this region.
         if (row.isNotCopiedTo(router.localRegion())) {
           yield startLeaderRead(row.home().region(), index, row, pendingRead, callback);
         } else if (needsNeighbour(row, request)) {
@@ -369,7 +382,9 @@ public final class RowReads {
     if (!row.isHomed()
         && (replicas.findReadable(row.partition().id()).isEmpty()
             || !router.isLocal(row.home().region()))) {
-      // This node has no copy that could catch up. The row's home is the region that serves it.
+      // The row is of a multi-master table, so its "home" is only the region that serves it. If
+      // that is another region, or if this node has no replica, this node has no copy that could
+      // catch up. The leader in the serving region answers instead.
       return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
     }
     Optional<Outcome<ReadAnswer>> localAnswer =
@@ -408,6 +423,8 @@ public final class RowReads {
     Region home = row.home().region();
     return readPastNearby(row, read)
         .thenCompose(near -> {
+          // The nearby result is final if it is an answer, or if this node is the home's leader
+          // itself.
           if (near instanceof Outcome.Done || router.localLeader(row, home).isPresent()) {
             return CompletableFuture.completedFuture(near);
           }
@@ -417,6 +434,10 @@ public final class RowReads {
         });
   }
 
+  /**
+   * Reads the past within this region: from this node's replica, or else at the region's leader. It
+   * is refused if the region has no copy of the row, or if the replica still lacks its first rows.
+   */
   private CompletableFuture<Outcome<ReadAnswer>> readPastNearby(LocatedRow row, PendingRead read) {
     Region region = router.localRegion();
     if (!row.directory().holds(row.table(), row.home().region(), region)) {
@@ -479,6 +500,13 @@ public final class RowReads {
 
   /**
    * Reads a row from a local replica, and states its staleness.
+   *
+   * <p>A confirmed leader in the row's home promises the newest version, so it makes further
+   * checks. {@code checkOwned} refuses if the partition may not serve the row as its home now.
+   * {@code checkSession} refuses if the session has seen a later move of homes and writes that this
+   * leader lacks, because one of those could be a write at the row's next home. And {@code
+   * hiddenFrom} hides the patch of a staged commit from strong and leased reads until the patch is
+   * published, so that they never see a part of it.
    *
    * @param confirmed whether the replica has just confirmed that it leads
    */

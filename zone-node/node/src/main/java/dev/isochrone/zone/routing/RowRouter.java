@@ -168,6 +168,9 @@ public final class RowRouter {
    * Sends a read to the leader of the row's partition in the region. For a table of SQL, it adds
    * this node's schema version to the request. This node translates the answer into columns, so the
    * leader must refuse if it has a newer definition.
+   *
+   * <p>A request that already has a schema version, which is then above 0, goes on unchanged. A
+   * refusal for that version concerns the caller, and is passed back as it is.
    */
   public CompletableFuture<Outcome<ReadAnswer>> forward(
       LocatedRow row, Region region, ReadRequest request, TimeLimit deadline) {
@@ -206,9 +209,13 @@ public final class RowRouter {
    */
   public static Optional<Refusal> checkResidency(
       Directory directory, TableSpec table, Optional<Region> home, Region region) {
+    // Asks whether the region may store rows with this home. Without a home, the region stands in
+    // for it, which asks whether the region may store any rows of the table.
     if (directory.mayHold(table, home.orElse(region), region)) {
       return Optional.empty();
     }
+    // The domain for the message: the table's only one or, with residency by home, that of the
+    // home.
     Optional<DomainName> domain =
         table
             .placement()
@@ -222,7 +229,8 @@ public final class RowRouter {
   /**
    * Whether a row belongs to another residency domain than the region's. A relocation leaves such
    * rows in the region's stores for some time, so scans, feeds and lists of conflicts use this to
-   * skip them.
+   * skip them. That can only be so in a relocated table with residency by home. A row to which the
+   * rule gives no home counts as such a row, too.
    */
   public static boolean isOfOtherDomain(
       Directory directory, TableSpec table, StoredKey key, Region region) {

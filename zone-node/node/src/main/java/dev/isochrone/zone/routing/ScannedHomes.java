@@ -58,7 +58,12 @@ public final class ScannedHomes {
     if (moved == null) {
       return TableHomes.byRule(directory, table, prefix).map(home -> new TreeSet<>(Set.of(home)));
     }
+    // The narrowest move decides the value's home: that of the value itself, or else that of all
+    // rows which the rule gives to its region. Moved keys then add their own homes.
     Bytes value = overrides.tokenOfValue(table, prefix.parts().get(0));
+    // A moved value is looked up before the rule is applied, because the rule may refuse it. For
+    // example, a region column can name a region that was removed, and whose rows have moved to its
+    // heir.
     MovedHome ofValue = moved.get(value);
     if (ofValue != null) { // The rule may give it no home: it can name a removed region.
       return Outcome.done(
@@ -99,7 +104,11 @@ public final class ScannedHomes {
    * The home of a value, and the homes of the moved keys that may have this value. The directory
    * does not always record the value of a moved key. Then only the homes tell: a key has once had
    * the same home as its value, so it can have this value only if their present and former homes
-   * overlap.
+   * overlap. If the former homes may be incomplete, or the key has none, that test proves nothing,
+   * and the key counts.
+   *
+   * <p>A key's home is added only if residency lets that region store rows with the value's home.
+   * So a scan stays within the residency domain of its value.
    *
    * @param value the token of the value
    * @param former the former homes of the value
@@ -132,6 +141,10 @@ public final class ScannedHomes {
   /**
    * The moves of single partition keys, and of values that the rule does not list. It leaves out
    * the keys that are known to be in the home of their value again.
+   *
+   * <p>A table's moves are one map with three kinds of tokens: of regions, of values and of keys. A
+   * token does not show its kind. So this method computes the tokens of all regions and of all
+   * listed values, removes those, and takes the rest as keys.
    */
   public static Collection<MovedHome> movedKeys(Directory directory, TableSpec table) {
     HomeOverrides overrides = directory.overrides();
@@ -182,7 +195,11 @@ public final class ScannedHomes {
     return values;
   }
 
-  /** Whether the moves of two tables with the same rule have left equal keys with equal homes. */
+  /**
+   * Whether the moves of two tables with the same rule have left equal keys with equal homes. That
+   * is so if neither has moves, or if neither has moved keys, and their values have the same homes.
+   * Tokens depend on the table, so moved keys can't be compared, and make the answer false.
+   */
   public static boolean haveMovedAlike(Directory directory, TableSpec first, TableSpec second) {
     Set<Integer> moved = directory.overrides().byTable().keySet();
     return (!moved.contains(first.id()) && !moved.contains(second.id()))
@@ -201,7 +218,18 @@ public final class ScannedHomes {
         : List.copyOf(homes.values());
   }
 
-  /** Whether rows of two tables with equal partition keys have the same slot and home. */
+  /**
+   * Whether rows of two tables with equal partition keys have the same slot and home. Two different
+   * tables need all of this:
+   *
+   * <ul>
+   * <li>They have the same rule. Two rules by region column count as the same, whatever their
+   * columns are called.
+   * <li>Their partition keys have the same types, so that equal keys get the same slot.
+   * <li>The columns of their rules are at the same positions of their keys.
+   * <li>They have moved alike.
+   * </ul>
+   */
   public static boolean areColocated(Directory directory, TableSpec first, TableSpec second) {
     HomeRule rule = first.placement().rule();
     HomeRule other = second.placement().rule();

@@ -85,8 +85,9 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
           case UNKNOWN -> RefusalCode.OUTCOME_UNKNOWN.name();
         };
     AuditEvent event = own().event("Sql/Command", Demand.KNOWN_CALLER.withDetail(detail), result);
-    // Only the start of a command must be recorded: if the log does not take the event at once,
-    // this waits, and fails if it is not stored. Nothing waits for the later states.
+    // The start of a command must be in the audit log before the command runs. If the log does not
+    // take that event at once, this waits, and fails the command unless the event is stored. The
+    // events of the other states are appended too, but nothing waits for them.
     if (state == CommandState.REFUSED) {
       schema.audit().appendRefusal(event);
     } else if (state != CommandState.STARTED) {
@@ -130,6 +131,11 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
         .appendRefusal(own().event(callOf(action), demand, RefusalCode.NOT_PERMITTED.name()));
   }
 
+  /**
+   * Throws the cluster's own refusal, with its reason, if the caller's grants lack an action on a
+   * table; {@code admit} also audits it. It stays silent if the caller may not even see the table,
+   * so that the error reveals nothing about it.
+   */
   @Override
   public void explainRefusal(Action action, TableSpec table) {
     Demand demand =
@@ -150,6 +156,15 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
     };
   }
 
+  /**
+   * Checks a new password for a user, who is created if need be. That takes the action {@code
+   * admin}, unless the caller changes its own password. The caller must then have logged in with a
+   * password, and not with a token or only a certificate. That case demands no action, and is only
+   * audited.
+   *
+   * <p>The name must be valid for a user of the cluster, and must not be that of one of the
+   * cluster's roles.
+   */
   @Override
   public Runnable preparePassword(String user, String password) {
     boolean isOwn =

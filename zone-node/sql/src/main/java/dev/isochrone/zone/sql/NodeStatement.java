@@ -166,7 +166,16 @@ final class NodeStatement implements StoreStatement {
     return direct.view(transaction());
   }
 
-  /** Reads a table from this node's replicas. Returns nothing if the caller must use a view. */
+  /**
+   * Reads a table from this node's replicas. Returns nothing if the caller must use a view.
+   *
+   * <p>Only reads without a guard qualify, in a transaction that can undo statements, and so is at
+   * READ COMMITTED. The transaction must not be measuring its traffic. It also must still be open,
+   * and must not have written the table, because the replicas lack those writes.
+   *
+   * <p>A statement that is its own transaction reads without beginning the node's transaction. Any
+   * other read is noted there, so that the commit and later snapshots depend on it.
+   */
   <T> Optional<T> readDirectly(
       TableSpec table, Guard guard, Function<DirectSnapshot, Optional<T>> read) {
     if (guard != Guard.NONE || !owner.canUndo() || owner.isMeasuring()) {
@@ -208,6 +217,15 @@ final class NodeStatement implements StoreStatement {
     return unguarded(withAllWrites(table, guard), hidden);
   }
 
+  /**
+   * Chooses the view of a read, with all own writes. A <b>renewed</b> view is the transaction's own
+   * snapshot, which the read moves to the present, and which the commit validates. At READ
+   * COMMITTED, the guard {@code VALIDATE} needs that view, because the statement's snapshot is not
+   * validated. At the other levels, only a new index needs it.
+   *
+   * <p>{@code PRESENCE} gets a new snapshot at READ COMMITTED, and the transaction's snapshot
+   * otherwise.
+   */
   private Transaction.View withAllWrites(TableSpec table, Guard guard) {
     if (guard == Guard.CLOSED) {
       return transaction().staging().closedView();
@@ -238,8 +256,9 @@ final class NodeStatement implements StoreStatement {
    * its table, or while a partition still copies history after a split.
    *
    * <p>A statement that can run again needs no history if it takes a new snapshot, so it fails with
-   * {@code SNAPSHOT_TOO_OLD} instead of waiting for the copy. The first time it does that at once,
-   * and later only after a wait.
+   * {@code SNAPSHOT_TOO_OLD}, and its next attempt takes one. The first time it fails at once
+   * ({@code isImpatient}). Later attempts fail only after the read has used up its own retries. A
+   * statement that can't run again stays in the loop until the copy has ended.
    */
   <T> Outcome<T> awaitRead(TableSpec table, Transaction.View in, Waiter.Attempt<T> read) {
     boolean isImpatient = attempts != null && !attempts.hasMetCopying;
@@ -279,6 +298,7 @@ final class NodeStatement implements StoreStatement {
   @Override
   public <T> T readKeysOnly(Supplier<T> gets) {
     boolean before = readsKeysOnly;
+    // Only a validated transaction checks what it has read, so the others need no special reads.
     readsKeysOnly = owner.options().isValidated();
     try {
       return gets.get();
@@ -303,9 +323,13 @@ final class NodeStatement implements StoreStatement {
   }
 
   /**
-   * Locks rows of a table that the statement may have read. A row may have moved to another key if
-   * an update has changed a key after the earliest time at which the statement can have seen the
-   * row.
+   * Locks rows of a table that the statement may have read. Each result says whether its row may
+   * have moved to another key since the statement saw it, so that a missing row may live on
+   * elsewhere.
+   *
+   * <p>{@code seenAt} is the earliest time at which the statement can have seen a row: at its
+   * snapshot, in its search for children, or when it skipped a locked row. A row may have moved if
+   * an update has changed one of the keys after that time.
    */
   List<LockedRow> lock(TableSpec table, List<PlacedKey> keys, RowLockMode mode, LockWait onLocked) {
     HlcTimestamp seenAt =
@@ -354,6 +378,11 @@ final class NodeStatement implements StoreStatement {
     attempts = owner.canUndo() ? new Attempts() : null;
   }
 
+  /**
+   * Undoes the attempt's writes. The statement can run again only if its attempts have begun, the
+   * transaction is still open, and it has written no table that is not transactional ({@code
+   * plain}). If the node's transaction has not begun, there is nothing to undo.
+   */
   @Override
   public boolean undoAttempt() {
     return attempts != null
@@ -428,6 +457,12 @@ final class NodeStatement implements StoreStatement {
       return false;
     }
 
+    /**
+     * Pins the snapshot in the regions that the statement has read, and asks no others. Returns
+     * whether that covers all these homes, so that the rest of the statement can read there without
+     * a conflict. It does nothing, and returns true, if the statement can't run again anyway, or
+     * has no snapshot yet.
+     */
     @Override
     public boolean pin(Supplier<Set<Region>> homes) {
       if (attempts == null || !hasView()) {

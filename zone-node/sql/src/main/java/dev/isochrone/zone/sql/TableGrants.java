@@ -70,6 +70,8 @@ record TableGrants(
     }
     Demand read = onRows(Action.READ, AuditLevel.ALL, table, keys);
     admit("Data/Get", at(level, read));
+    // The right to write or to delete suffices for a lock. If the caller has neither, this check
+    // fails, and so audits the refusal and throws.
     if (guard == Guard.LOCK && !mayWrite(read.target())) {
       admit("Data/Put", onRows(Action.WRITE, AuditLevel.ALL, table, keys));
     }
@@ -155,6 +157,8 @@ record TableGrants(
     Demand demand = toScan(table, table, List.of(ScanRange.ALL)).withDetail(text);
     if (lock.mode() != LockMode.ACCESS_SHARE) {
       Target rows = demand.target();
+      // Any one of these three actions suffices. If the caller has none, the demand for WRITE gives
+      // the refusal.
       Action action =
           Stream.of(Action.WRITE, Action.DELETE, Action.SCHEMA)
               .filter(each -> caller.meets(Demand.toInspect(each).on(rows)))
@@ -175,14 +179,22 @@ record TableGrants(
         new Demand(Set.of(), whole(table), AuditLevel.WRITES, max -> List.of(), detail + " close"));
   }
 
-  /** Refuses a caller who may write no row of a table. */
+  /**
+   * Refuses a caller who may write no row of a table. The put of no keys demands all homes of the
+   * table, so it fails, and gives the usual error and audit record.
+   */
   void checkWriter(TableSpec table) {
     if (!mayWriteSome(table)) {
       put(table, List.of());
     }
   }
 
-  /** Whether an access needs no check of its own; see the comment of this class. */
+  /**
+   * Whether an access needs no check of its own. That is so for the queue of notifications, and for
+   * the table whose request of gRPC was checked already, together with its indexes. It is also so
+   * for a write or guarded read of an index or owned sequence, if the caller may write some rows of
+   * the owning table.
+   */
   private boolean isImplied(TableSpec table, boolean isForWrite) {
     if (NotificationRows.isQueue(table)) {
       return true; // SQL has no name for it, and NOTIFY has its own check.
@@ -194,6 +206,7 @@ record TableGrants(
     return mayWriteSome(table);
   }
 
+  /** Whether the caller may write or delete all rows of a table, or at least those of one home. */
   private boolean mayWriteSome(TableSpec table) {
     Target all = whole(table);
     return mayWrite(all)
@@ -225,7 +238,8 @@ record TableGrants(
 
   /**
    * The rows of an access, by their homes. An index entry can tell of a row with any home, so it
-   * counts for all homes of its table, unless index and table share their homes.
+   * counts for all homes of its table, unless index and table share their homes. An access also
+   * counts for all homes if the table is multi-master, or if none of its own homes is known.
    */
   private Target target(TableSpec table, Supplier<Set<Region>> ownHomes) {
     return Target.of(
@@ -264,6 +278,10 @@ record TableGrants(
     }
   }
 
+  /**
+   * Whether each entry of an index has the home of its row. Both must have the same rule, that rule
+   * must take the home from columns, and their moves must have left equal values with equal homes.
+   */
   boolean sharesHomes(TableSpec index, TableSpec table) {
     return index.placement().rule().equals(table.placement().rule())
         && !index.placement().rule().columns().isEmpty()

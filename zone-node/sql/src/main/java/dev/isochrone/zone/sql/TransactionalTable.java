@@ -71,6 +71,15 @@ final class TransactionalTable extends NodeTable {
     }
   }
 
+  /**
+   * Reads rows by their keys, in the cheapest way that the guard allows. Every guard but {@code
+   * NONE} and {@code CLOSED} protects the rows until the commit, and so counts as a write in {@code
+   * requireWritable}.
+   *
+   * <p>If the get is of one row, and is the transaction's only read, it needs no snapshot, and goes
+   * straight to the leader. Other gets try this node's replicas first, and else use the
+   * transaction.
+   */
   @Override
   List<Optional<Document>> read(List<PlacedKey> keys, Guard guard) {
     if (guard != Guard.NONE && guard != Guard.CLOSED) {
@@ -104,7 +113,8 @@ final class TransactionalTable extends NodeTable {
 
   /**
    * Reads rows, and keeps them from being removed: by locks, or by the commit's checks if the
-   * format level has no modes of locks.
+   * format level has no modes of locks. At READ COMMITTED, the locks of keys without a row are
+   * given back. At the other levels they stay.
    */
   private List<Optional<Document>> keepPresent(List<PlacedKey> keys) {
     if (!owner.hasLockModes) {
@@ -138,7 +148,11 @@ final class TransactionalTable extends NodeTable {
         .orElseGet(() -> scan(owner.statement().view(table, guard), range));
   }
 
-  /** Reads the first page from this node's replica, and the others in a view if they are needed. */
+  /**
+   * Reads the first page from this node's replica, and the others in a view if they are needed.
+   * Empty if the direct read is not possible. The table's definition is checked before and after
+   * the read, so that it can't have changed in between.
+   */
   private Optional<Iterator<Row>> scanDirectly(ScanRange range, Order order, Guard guard) {
     NodeStatement statement = owner.statement();
     owner.context.requireCurrent(table);
@@ -158,6 +172,7 @@ final class TransactionalTable extends NodeTable {
     }
     Supplier<Transaction.View> view = statement.viewLater();
     Supplier<Iterator<Row>> rest = () -> scanAfter(rows, view.get(), range, order);
+    // Concatenates lazily, so that a caller who stops within the first page causes no further read.
     return Optional.of(
         Iterators.concat(
             Iterators.transform(List.of(rows::iterator, rest).iterator(), Supplier::get)));
@@ -224,8 +239,14 @@ final class TransactionalTable extends NodeTable {
   }
 
   /**
-   * Reads an index entry from this node's replica, which may be outdated. A wrong guess must not
-   * lead to another region, or to a row that the caller may not read.
+   * Reads an index entry from this node's replica, which may be outdated. The caller checks the
+   * guess by reading the row that the entry names.
+   *
+   * <p>A wrong guess must not lead to another region, or to a row that the caller may not read. So
+   * the caller must have the right to get the entry, and both the entry and its row must have their
+   * home in this region. There is also no guess if the commit validates all reads, if the
+   * transaction measures its traffic, or if it has written the table, because the replica lacks
+   * those writes.
    */
   @Override
   public Optional<Row> guessEntry(TableSpec entries, Key key) {
@@ -269,6 +290,9 @@ final class TransactionalTable extends NodeTable {
     // give single locks back takes a lock for writing instead.
     RowLockMode taken = mode == RowLockMode.NONE && !canUnlock() ? RowLockMode.WRITE : mode;
     owner.grants.get(table, keys, taken == RowLockMode.NONE ? Guard.PRESENCE : Guard.LOCK, level());
+    // Waits while a load or staged commit has closed the table. KEY_SHARE need not wait. After the
+    // wait, a changed definition fails the statement; for the modes that no write follows, only if
+    // the change concerns reads.
     switch (taken) {
       case KEY_SHARE -> {}
       case SHARE, NO_KEY_UPDATE, UPDATE -> owner.closed.awaitOpenToLock(table, owner.waiter);
@@ -297,6 +321,14 @@ final class TransactionalTable extends NodeTable {
     }
   }
 
+  /**
+   * Prepares the search for the <b>children</b> of removed rows: the rows that refer to them by a
+   * foreign key. Returns the guard with which the caller must read. Only a transaction that can
+   * give locks back uses a special snapshot for that. Any other has the commit validate its reads.
+   *
+   * @param hasOrphans repeats the search with another guard, if the commit can't rule out a new
+   * child
+   */
   @Override
   public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
     if (!canUnlock()) {

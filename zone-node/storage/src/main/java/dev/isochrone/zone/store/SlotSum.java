@@ -104,6 +104,11 @@ public final class SlotSum {
     return family == FAMILIES.size();
   }
 
+  /**
+   * Continues the walk for about so many bytes. At a key outside the slots, it does not read on,
+   * but seeks to the next key at which a wanted slot may begin. {@code Integer.BYTES} is the length
+   * of the table id that precedes the slot in a key.
+   */
   private void walk(KvSnapshot store, long bytesMax) {
     for (long bytes = 0; family < FAMILIES.size(); family++, next = Bytes.EMPTY) {
       Iterator<KvEntry> entries = store.from(FAMILIES.get(family), next);
@@ -125,6 +130,11 @@ public final class SlotSum {
     }
   }
 
+  /**
+   * Adds an entry to the sum, or subtracts it if {@code sign} is -1. Every entry counts for its
+   * table's digest. Only rows that are not deleted count for the row counts, which are by table and
+   * by the origin that wrote the row.
+   */
   private void add(ColumnFamily of, KvEntry entry, long sign) {
     int table = Ints.fromByteArray(entry.key().shared());
     Digest digest = RecordsDigest.of(Keyspaces.of(of).orElseThrow(), entry);
@@ -139,8 +149,8 @@ public final class SlotSum {
 
   /**
    * Completes the sum, returns it, and forgets it. No flush may be running. The result leaves out
-   * the dropped tables that were cleared as a whole, because these have left the partition's digest
-   * already.
+   * the dropped tables that were cleared as a whole. The engine may still have their entries, but
+   * these have left the partition's digest already, and must not be subtracted twice.
    */
   synchronized Total take(SlotSet wanted, PartitionMetadata flushed) {
     if (isWriting) {
@@ -182,6 +192,11 @@ public final class SlotSum {
     beforeFlush = slots.isEmpty() ? null : engine.snapshot();
   }
 
+  /**
+   * Ends a flush, and corrects the sum for its changes at keys that the walk has passed. The walk
+   * has seen these keys as they were before the flush, so the old entries come from {@code
+   * beforeFlush}.
+   */
   synchronized void onWritten(Iterable<KvChange> changes) {
     try {
       KvSnapshot before = beforeFlush;

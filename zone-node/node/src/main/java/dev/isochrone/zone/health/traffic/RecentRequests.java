@@ -63,6 +63,7 @@ public final class RecentRequests {
       return requests.get(0);
     }
 
+    /** Whether the group has enough samples that its rate is no accident; see {@code ERROR_MAX}. */
     boolean standsOut() {
       return rate.error() <= ERROR_MAX * rate.total();
     }
@@ -126,6 +127,7 @@ public final class RecentRequests {
                         .filter(Group::standsOut)
                         .map(key -> key.named(key.first().partitionKey())))));
     List<KeyTraffic> rows = new ArrayList<>();
+    // An upper bound for the rate of any sampled row that the list leaves out, with its error.
     double unlistedMax = 0;
     for (Group row : busiestFirst(requests, Request::key)) {
       if (rows.size() < ROWS_MAX && row.standsOut()) {

@@ -40,10 +40,15 @@ public final class ScanCall {
   private final Optional<ScanForwarder> forwarder;
   private final ScanPages pages;
 
+  /** Null until the scan is open. */
   @GuardedBy("this") private @Nullable Scan scan;
 
   @GuardedBy("this") private boolean isReading;
 
+  /**
+   * Whether this call reads no further page. The stream itself may go on, at the nodes to which the
+   * scan is forwarded.
+   */
   @GuardedBy("this") private boolean isEnded;
 
   /** The refusal that ends the stream after the page that is being read. */
@@ -91,6 +96,9 @@ public final class ScanCall {
     var pages =
         new ScanPages(request, message.getPacked(), shown, scans.redirects(), stats, observer);
     var call = new ScanCall(scans, forwarder.filter(any -> !request.header().noForward()), pages);
+    // There are three cases. With parts, the scan must be merged from all partitions, and this call
+    // only forwards what the merge refuses. Without parts, this call reads the scan itself. And a
+    // refusal ends the scan, or forwards it.
     Outcome<Optional<ScanParts>> divided = scans.divide(request);
     Optional<ScanParts> parts = divided.toOptional().flatMap(Function.identity());
     if (parts.isPresent()) {
@@ -134,6 +142,10 @@ public final class ScanCall {
     }
   }
 
+  /**
+   * Takes over the opened scan. Returns false if the call has ended meanwhile, so that the caller
+   * must close the scan.
+   */
   private synchronized boolean accept(Scan opened) {
     if (!isEnded) {
       scan = opened;
@@ -151,7 +163,8 @@ public final class ScanCall {
       current = scan;
     }
     if (!scans.execute(() -> read(current))) {
-      // The node is stopping, which has already ended the call; this only closes the scan.
+      // The node is stopping, which has already ended the call. But `isReading` is set, so no other
+      // thread will close the scan. `read` sees the end, reads nothing, and closes it.
       read(current);
     }
   }
@@ -190,7 +203,11 @@ public final class ScanCall {
     }
   }
 
-  /** Continues or ends the stream after a page was sent, or after reading it failed. */
+  /**
+   * Continues or ends the stream after a page was sent, or after reading it failed. While a page is
+   * being read, {@code end} and {@code cancel} only leave a note, so this method closes the scan
+   * for them.
+   */
   private void onPageDone(Scan current) {
     boolean wasEnded;
     Refusal refusal;
@@ -233,6 +250,10 @@ public final class ScanCall {
     forwardOrRefuse(refusal);
   }
 
+  /**
+   * Hands the rest of the scan to the forwarder, which continues it at other nodes, or passes the
+   * refusal on if none can help.
+   */
   private void forwardOrRefuse(Refusal refusal) {
     if (forwarder.isPresent()) {
       forwarder.get().forward(pages, refusal);
@@ -245,6 +266,8 @@ public final class ScanCall {
   private void cancel() {
     Scan idleScan;
     synchronized (this) {
+      // Only an idle scan is closed here. If the call has ended, the scan was closed then, and if a
+      // page is being read, onPageDone closes it.
       idleScan = isEnded || isReading ? null : scan;
       isEnded = true;
     }

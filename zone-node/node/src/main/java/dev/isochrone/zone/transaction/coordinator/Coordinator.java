@@ -166,6 +166,9 @@ public final class Coordinator {
    * status} whether its transaction is still open. {@code status} reports this id as open only
    * while the attempt runs, so the partitions afterwards end any prepares that the attempt has
    * left.
+   *
+   * <p>Only the drawing of the id is repeated, while the clock issues no timestamps. {@code commit}
+   * runs once.
    */
   <T> Step<T> attempt(TimeLimit deadline, Step.Next<TransactionId, T> commit) {
     return calls
@@ -180,6 +183,10 @@ public final class Coordinator {
    * Puts a hold on a table in every partition of its present homes, provided that the table has
    * never had rows. A hold keeps all writers out until the partition freezes a later home version.
    * After a refusal, some partitions may have the hold all the same.
+   *
+   * <p>Each partition only checks that it stores nothing of the table. So this method refuses a
+   * table whose rows have ever moved or may be moving, because such rows could be outside the
+   * present homes.
    *
    * @return the home version up to which the table stays empty
    */
@@ -202,13 +209,18 @@ public final class Coordinator {
         .future();
   }
 
-  /** Asks a leader of this region for a time that covers its acknowledged writes. */
+  /**
+   * Asks a leader of this region for a time that covers its acknowledged writes. The time is not
+   * before {@code latestSeen}. {@code covers} says how the leader confirms that it still leads: by
+   * a majority, or by its lease.
+   */
   CompletableFuture<Outcome<Reply>> timeOf(int partition, Call.Moment.Covers covers) {
     return times.ask(new TimeQuestion(partition, covers));
   }
 
   private CompletableFuture<Outcome<Reply>> askTime(TimeQuestion question) {
     var leader = new OriginPartition(calls.origin(), question.partition());
+    // A get of no rows: only the time in its reply matters.
     Call time =
         new Call.Get(List.of(), new Call.Moment(latestSeen(), question.covers()), HlcTimestamp.MIN);
     return Step.run(() -> calls.toLeader(leader, time, calls.in(TIME_CALL_MAX))).future();
@@ -267,6 +279,8 @@ public final class Coordinator {
               TableSpec table = routes.table(tableId);
               ScanCursor cursor =
                   ScanCursor.of(routes, table, ScanRange.ALL, resume, gateway.localRegion());
+              // Residency forbids this region to see the rows of the cursor's home. The empty page
+              // makes the caller resume behind that segment of the scan.
               if (!routes
                   .directory()
                   .mayHold(table, cursor.home().region(), gateway.localRegion())) {

@@ -117,6 +117,7 @@ public final class Locking {
   Step<LockedRows> read(List<PlacedKey> keys, LockRequest request) throws RefusedException {
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
     distinct.keySet().removeIf(key -> isOwn(key, request.mode()));
+    // The parents were locked and read by lockAhead, so its replies answer this request too.
     if (request.mode() == RowLockMode.KEY_SHARE && hasLockedAhead(distinct.keySet())) {
       return remember(keys, distinct.keySet(), request, parentsAhead, locks.mark());
     }
@@ -131,9 +132,16 @@ public final class Locking {
   }
 
   /**
-   * Whether a request for this row needs no call, because the transaction already holds a write
-   * lock that covers it, and knows the stored version: it has read and written the row, or has
-   * found the key unused and wants to write it.
+   * Whether a request for this row needs no call. That takes three things:
+   *
+   * <ul>
+   * <li>The transaction holds a write lock on the row.
+   * <li>The wanted mode is a lock that {@code WRITE} covers. So it is not {@code NONE}, and not one
+   * of the stronger modes {@code UPDATE} and {@code KEY_WRITE}.
+   * <li>The transaction knows the stored version. Either it has both read and written the row, or
+   * it wants {@code WRITE} for a key that it has found without any version, as after {@code
+   * lockAhead}.
+   * </ul>
    */
   private boolean isOwn(StoredKey key, RowLockMode wanted) {
     RowLockMode held = locks.modeOf(key);
@@ -180,6 +188,11 @@ public final class Locking {
     });
   }
 
+  /**
+   * Tries to lock the new keys as {@code WRITE} and the parents as {@code KEY_SHARE}, without
+   * waiting, and keeps all these locks or none. A refusal counts as no replies, so it only makes
+   * this method give the locks back.
+   */
   private Step<Step.Ok> tryAll(
       SortedMap<StoredKey, PlacedKey> written,
       SortedMap<StoredKey, PlacedKey> shared,
@@ -248,6 +261,8 @@ public final class Locking {
       throws RefusedException {
     Set<StoredKey> skipped = new HashSet<>();
     List<Reply.Rows> rows = new ArrayList<>(replies.size());
+    // Each reply has the time at which its leader has read. The result gets the earliest of these,
+    // and the latest time at which an update may have moved a row away from one of the keys.
     HlcTimestamp earliest = HlcTimestamp.MAX;
     HlcTimestamp lastChange = HlcTimestamp.MIN;
     for (Reply.Locked reply : replies) {
@@ -321,7 +336,15 @@ public final class Locking {
     return transaction.statement(() -> giveBack(unwritten));
   }
 
-  /** Adjusts the commit's conditions to locks that were just dropped, and tells the leaders. */
+  /**
+   * Adjusts the commit's conditions to locks that were just dropped, and tells the leaders. A row
+   * may keep a weaker lock from an earlier statement.
+   *
+   * <p>Above READ COMMITTED, the row remains a read that the commit validates, but now an unlocked
+   * one. At READ COMMITTED, the remaining lock decides. With {@code SHARE} or a stronger mode, the
+   * condition stays. With {@code KEY_SHARE}, the row must only still exist. Without a lock, the
+   * condition goes.
+   */
   private Step<Step.Ok> giveBack(SortedSet<StoredKey> keys) {
     for (StoredKey key : keys) {
       RowLockMode left = locks.modeOf(key);
@@ -337,8 +360,13 @@ public final class Locking {
 
   /**
    * Returns the view in which to search for the children of rows that a transaction of READ
-   * COMMITTED holds as KEY_WRITE. The view has all children that were committed before those locks.
-   * The commit fails with {@link Refusals#CHECKED} if a parent may have got another child since.
+   * COMMITTED holds as KEY_WRITE. The view has all children that were committed before those locks,
+   * because it is not earlier than {@code lockedAt}.
+   *
+   * <p>A lock can get lost, and another child can then appear. But the commit of each new child
+   * checks that its parent exists, and replicas note the times of such checks. The commit fails
+   * with {@link Refusals#CHECKED} if a parent was checked after {@code lockedAt}, because it may
+   * have got another child since.
    */
   public Transaction.View searchChildren(List<PlacedKey> parents, TableSpec children) {
     parents.forEach(parent -> reads.parents().add(parent.stored(), lockedAt));

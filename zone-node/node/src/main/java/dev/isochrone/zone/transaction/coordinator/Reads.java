@@ -178,7 +178,11 @@ final class Reads {
     return bytes;
   }
 
-  /** Lets the next read move the snapshot to this time, such as that of a table's load. */
+  /**
+   * Lets the next read move the snapshot to this time, such as that of a table's load. A snapshot
+   * that is not fixed moves at once. A fixed one needs a check of its earlier reads, which the next
+   * read makes when it finds {@code latest} above the snapshot.
+   */
   void notBefore(HlcTimestamp time) {
     latest = latest.max(time);
     snapshot = isFixed() ? snapshot : snapshot.max(time);
@@ -245,7 +249,8 @@ final class Reads {
   }
 
   /**
-   * Frees the commit from a row that was read only with a lock.
+   * Frees the commit from a row that was read only with a lock. A row that was also read without a
+   * lock, or not at all, stays as it is.
    *
    * @param isNeeded whether the row must still exist
    */
@@ -320,7 +325,8 @@ final class Reads {
         .then(first -> {
           HlcTimestamp at = timeFor(partitions);
           List<RoundTrips.Request> scans = scansAt.apply(at);
-          // A page does not hold at the common time if it was read earlier, or has a later version.
+          // A page holds from its `since` up to its `at`. If the common time lies outside of that
+          // span for any page, all are read again at that time.
           boolean isMixed =
               first.stream().anyMatch(page -> at.isAfter(page.at()) || page.since().isAfter(at));
           return (isMixed ? read(scans, deadline) : Step.done(first))
@@ -335,6 +341,8 @@ final class Reads {
       Call.Scan scan = (Call.Scan) scans.get(i).call();
       Call.Range covered =
           scan.range().withKeys(pages.get(i).covered(scan.range().keys(), scan.direction()));
+      // The slot by which the range finds its partition later: that of its first key or, if its
+      // keys have no slots, the first of its slots.
       Slot first =
           new StoredKey(covered.keys().from()).slot().orElse(new Slot(covered.slots().first()));
       addPage(scans.get(i).to().origin(), first, covered, pages.get(i));
@@ -368,7 +376,12 @@ final class Reads {
     return firstTimes.containsKey(region) && timesOf(region).areUpTo(snapshot);
   }
 
-  /** Pins the snapshot in those of these regions that answer soon. That may move it once more. */
+  /**
+   * Pins the snapshot in those of these regions that answer soon. It asks the leaders of all their
+   * slots for their times, and moves the snapshot to the latest one, which may need a check of the
+   * earlier reads. A region is not asked if an earlier call has tried it, or if all its slots have
+   * named their times already. Below the format level of {@code LOCK_MODES}, nothing is pinned.
+   */
   Step<?> pin(Set<Origin> regions, TimeLimit deadline) {
     List<Origin> asked =
         regions.stream()
@@ -508,7 +521,10 @@ final class Reads {
     snapshot = isFixed() ? snapshot : readAt;
   }
 
-  /** Whether there are reads without locks, so that moving the snapshot needs a check. */
+  /**
+   * Whether there are reads without locks, so that moving the snapshot needs a check. Above the
+   * limit of rows, reads are no longer remembered, so there may be such reads as well.
+   */
   boolean isFixed() {
     return !unlocked.isEmpty() || !ranges.isEmpty() || count > TransactionLimits.ROWS_MAX;
   }
@@ -519,6 +535,12 @@ final class Reads {
     return isTracked && count <= TransactionLimits.ROWS_MAX;
   }
 
+  /**
+   * Notes the versions that a get or a lock has found, and moves the snapshot up to the newest of
+   * them. A read without locks first sets a snapshot that is not fixed yet to the earliest time of
+   * its replies. A row that so far only had to exist moves from {@code needed} to {@code rows}, and
+   * is not counted twice.
+   */
   private Step<Map<StoredKey, StoredRow>> remember(
       Set<StoredKey> keys, List<Reply.Rows> replies, boolean isLocked, TimeLimit deadline)
       throws RefusedException {
@@ -561,7 +583,9 @@ final class Reads {
 
   /**
    * Moves the snapshot forward if a read without locks has found a later version. If that fails
-   * although the snapshot is pinned everywhere, the refusal says that the snapshot is too old.
+   * although the snapshot is pinned everywhere, the refusal says that the snapshot is too old. A
+   * pinned snapshot does not move for ordinary writes, so a leader must have lacked the history to
+   * read at it, or rows have come from another home.
    */
   private Step<?> cover(HlcTimestamp since, TimeLimit deadline) {
     latest = latest.max(since);
@@ -572,7 +596,8 @@ final class Reads {
 
   /**
    * Moves the snapshot forward to this time. Refused with a conflict unless all earlier reads
-   * without locks would find the same at that time.
+   * without locks would find the same at that time. After a failure, the regions that were read
+   * count as contended, so that the transaction's next snapshots are pinned there from their start.
    */
   private Step<?> moveTo(HlcTimestamp time, TimeLimit deadline) {
     boolean isCovered = !time.isAfter(snapshot) || !isFixed();
@@ -595,7 +620,12 @@ final class Reads {
     });
   }
 
-  /** Moves the snapshot to the present. Refused unless all rows are as they were read. */
+  /**
+   * Moves the snapshot to the present. Refused unless all rows are as they were read, here also the
+   * locked ones. It takes two rounds: it asks one partition of each log for its present time, and
+   * then checks all rows and ranges at the latest of these times. {@code rechecks} is called twice,
+   * because the first call only names the partitions, and the second must have the new snapshot.
+   */
   Step<?> validate(TimeLimit deadline) {
     SortedSet<StoredKey> keys = new TreeSet<>(rows.keySet());
     keys.addAll(unlocked);

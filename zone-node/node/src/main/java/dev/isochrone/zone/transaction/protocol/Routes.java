@@ -196,10 +196,20 @@ public record Routes(Directory directory) {
 
   /**
    * Whether rows of a table may have moved since a version of the homes. Loads and DDL raise that
-   * version, but move no rows, so a different version alone is not enough. Rows may have moved if a
-   * region was removed, this directory is older than that version or was restored, a failover since
-   * then is open, or the table has had a relocation or a move since. A restore of the directory
-   * shows as a jump of the home version by {@code SKIPPED_BY_RESTORE}.
+   * version, but move no rows, so a different version alone is not enough. One of these must hold
+   * as well, in the order of the code:
+   *
+   * <ul>
+   * <li>The number of removed regions differs.
+   * <li>This directory is older than that version, and so can't tell.
+   * <li>The directory was restored, and may have forgotten moves. A restore shows as a jump of the
+   * home version by {@code SKIPPED_BY_RESTORE}, which is far more than a server ever lags.
+   * <li>A failover since that version is open.
+   * <li>The table has had a relocation since. A relocation makes the home version the version of
+   * the table's rule, so the two can be compared.
+   * <li>Some rows of the table have moved since: their home epoch is the home version of their
+   * move.
+   * </ul>
    */
   public boolean hasMoved(TableSpec table, HomesVersion since) {
     int version = since.homeVersion();
@@ -300,6 +310,10 @@ public record Routes(Directory directory) {
   /**
    * The partition that has this one's verdicts, the records of which transactions have committed:
    * itself, or the partition into which it has merged.
+   *
+   * <p>A layout keeps an entry for every partition id that it has given out, but {@code contains}
+   * only those that have not merged. An id beyond the entries is from a split that this directory
+   * does not know yet.
    */
   public OriginPartition successor(OriginPartition partition) {
     return directory
@@ -317,18 +331,22 @@ public record Routes(Directory directory) {
 
   /**
    * Whether a partition will never answer again, because it has merged, or its region is lost or
-   * removed. A partition that has merged or left in order had no prepared transactions.
+   * removed. A partition that has merged or left in order had no prepared transactions. A partition
+   * or region that is only too new for this directory is not gone.
    */
   public boolean isGone(OriginPartition partition) {
     Origin origin = partition.origin();
     Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);
-    // The directory lacks the region. It was removed if it has a departure, or if the directory
-    // knows a later origin.
+    // The directory lacks the region, which is either removed or newer than this directory. It was
+    // removed if it has a departure. It was also removed if the directory knows a later origin:
+    // origins are given out in ascending order, so the directory has known this one too.
     if (layout.isEmpty()) { // Origins only grow, so this directory is not just too old.
       return directory.departure(origin).isPresent()
           || directory.regions().values().stream()
               .anyMatch(other -> other.origin().compareTo(origin) > 0);
     }
+    // A departure is sealed once the other regions have no links to the region any more. A
+    // partition has merged if the layout has an entry for its id, but no longer contains it.
     return directory.departure(origin).filter(Departure::isSealed).isPresent()
         || (partition.partition() < layout.get().entries().size()
             && !layout.get().contains(partition.partition()));
@@ -338,7 +356,10 @@ public record Routes(Directory directory) {
     return isFailedOverAfter(origin, 0);
   }
 
-  /** Whether the region has an open failover that is later than a home version. */
+  /**
+   * Whether the region has an open failover that is later than a home version. {@code isForced}
+   * also counts a failover at exactly the version that it gets, hence the {@code + 1}.
+   */
   public boolean isFailedOverAfter(Origin origin, int homeVersion) {
     return directory
         .regionName(origin)

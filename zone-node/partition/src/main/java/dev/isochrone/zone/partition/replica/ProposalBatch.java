@@ -74,9 +74,10 @@ final class ProposalBatch implements Proposal {
   }
 
   /**
-   * A batch that several partitions of one log propose, so that the log stores it once. Each of
-   * them overwrites the timestamps with later ones, and only those that the log has copied count.
-   * So apply must decode the logged bytes, instead of using {@link #logEntry}.
+   * A batch that several partitions of one log propose, so that the log stores it once. They share
+   * its array of bytes, and each of them writes its own, later timestamps into that array and into
+   * {@link #logEntry}. The log copies the array at some point, and only the timestamps in that copy
+   * count. {@link #logEntry} may have later ones, so apply must decode the logged bytes instead.
    */
   static ProposalBatch shared(Command command) {
     ProposalBatch batch =
@@ -164,8 +165,9 @@ final class ProposalBatch implements Proposal {
   }
 
   /**
-   * Completes the commands with their results, which are in the order of the commands. Joint writes
-   * wait for their last partition.
+   * Completes the commands with their results, which are in the order of the commands. Each
+   * partition that applies the entry calls this method. For joint writes only the last call
+   * completes them, so that no caller gets an answer before all partitions have its rows.
    */
   void complete(List<ApplyResult> results) {
     if (++appliedCount < sharers.size()) {

@@ -77,7 +77,8 @@ public record RowApplier(
       }
     }
     mutations.forEach(mutation -> events.onCommit(mutation, at));
-    // Only a write with a session counts as a write of its table for the holders of table locks.
+    // Notes the time of the table's last write, which the holders of table locks ask for. Only a
+    // write with a session counts for that.
     if (write.session().isPresent()) { // A transaction has one, and expiry has none.
       events.onWrites(mutations, at);
     }
@@ -96,7 +97,8 @@ public record RowApplier(
     }
     List<Mutation> block = Lists.newArrayList(bulk.block());
     // No reader needs the history of a hidden table, but the cut of a failover does. So the history
-    // is left out only in a cluster without other regions.
+    // is left out only in a cluster without other regions. The floor then rises, so that no read of
+    // the past trusts the missing history.
     boolean hasPeers = rules.hasPeers();
     boolean keepsHistory = hasPeers || !bulk.isHidden();
     if (!keepsHistory) {
@@ -281,7 +283,8 @@ public record RowApplier(
   }
 
   /**
-   * Writes the rows of mutations that were validated and locked.
+   * Writes the rows of mutations that were validated and locked. It skips those that only check a
+   * row, and those of tables that were dropped since.
    *
    * <p>Locks don't stop changes from other regions, so a row can have got a version since the
    * validation. If that is an heir's version with a greater home epoch, the write loses, and gets a
@@ -317,6 +320,17 @@ public record RowApplier(
     changes.apply();
   }
 
+  /**
+   * Adds one write of {@code writeValidated}. If the row has a version of a greater home epoch, the
+   * write has lost to an heir. It then gets a conflict record, unless the heir's version is from
+   * this same commit, which the heir has completed.
+   *
+   * <p>Otherwise it is written, provided that the row has not changed since its validation. The row
+   * was locked, so a change can only be a restored version of this write, and nothing is added
+   * then.
+   *
+   * @param validated the version that the write would have had at the time of its validation
+   */
   private static void addValidated(
       RowChangeSet changes,
       StoredKey key,
@@ -457,8 +471,11 @@ public record RowApplier(
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     boolean isPartOfCopy = batch.interval().isPartOfCopy();
-    // The first copy of all rows from a region that is older than this one, as after this region
-    // has joined. For multi-master tables, only that copy is treated as one below.
+    // A copy of all rows brings only the newest versions, so it ends this replica's history of
+    // their table. A multi-master table's history is that of this region's own copy, and stays true
+    // when a later copy arrives. So for such a table only the first copy counts as one: the sender
+    // has a lower origin, so it was there before this region joined, and nothing of it has arrived
+    // yet.
     boolean isFirstCopy =
         isPartOfCopy
             && sender.compareTo(rules.identity().self().origin()) < 0
@@ -486,17 +503,20 @@ public record RowApplier(
 
   /**
    * Ends the history of a table at a copied row, if this replica may lack earlier versions of that
-   * row. Reads of the past would otherwise be wrong.
+   * row. Reads of the past would otherwise be wrong. A row is copied if its change has the kind
+   * {@code COPY}, or is an ordinary one within a copy of all rows.
    *
-   * <p>A copy brings only a row's newest version. If this replica lacked that version, it may lack
-   * earlier ones too. A region that is new to a relocated row can have got the newest version as a
-   * change, but none before it.
+   * <p>A copy brings only a row's newest version. If this replica lacked that version ({@code
+   * isNews}), it may lack earlier ones too. A region that is new to a relocated row can have got
+   * the newest version as a change, but none before it. So for a row with a home, the history ends
+   * at the copied version if that is news, or if the table was relocated.
    *
    * <p>The history of a multi-master table is that of this region's copy. It only must not show the
-   * time when that copy was incomplete.
+   * time when that copy was incomplete. So it ends now in two cases: a copy of all rows brings
+   * news, or a single copy brings a missing row of a relocated table.
    *
-   * <p>A version that a survivor relays for a lost region ends no history. Some partition of each
-   * survivor is behind after such a loss, so that would end all feeds.
+   * <p>A version that a survivor relays for a lost region ({@code isRelayed}) ends no history. Some
+   * partition of each survivor is behind after such a loss, so that would end all feeds.
    */
   private static void noteSkippedVersions(
       RowChangeSet changes,
@@ -580,9 +600,13 @@ public record RowApplier(
   }
 
   /**
-   * Does the work of {@code findLosers} for a row with a home. There is a conflict only if this
-   * region has written the row since its start on older disks. That write loses against a greater
-   * returned version; a lesser returned version loses if it is from the lost span.
+   * Does the work of {@code findLosers} for a row with a home. There is a conflict only if the
+   * row's newest version is this region's own, and was written after the start on older disks: the
+   * lost span {@code precedes} its time.
+   *
+   * <p>That write loses against a greater returned version. A lesser returned version loses if it
+   * is from the lost span, because the write has replaced it without knowing it. One from before
+   * that span was on the disks, and is no conflict.
    */
   private static Optional<ConflictRecord> findRival(
       RowChangeSet changes, Change copy, Lineage.Skipped lost, ApplyContext rules, HlcTimestamp at)
@@ -669,6 +693,10 @@ public record RowApplier(
     HomedVersionOrder.Comparison comparison =
         HomedVersionOrder.compare(newest.map(StoredRow::version), version);
     StoredRow arrived = new StoredRow(version, change.record());
+    // Three events can lose one of the two versions, and each has its test. HeirContext finds a
+    // write of a failed region that its heir had not seen. LostMoves finds a write that loses
+    // because a restored directory has forgotten a move. StartContext finds a write that a home had
+    // lost with its older disks before it wrote the row again.
     newest
         .flatMap(stored ->
             HeirContext.findLoss(key, stored, arrived, at)
@@ -692,8 +720,10 @@ public record RowApplier(
   }
 
   /**
-   * Tells the history of a late write, unless this region wrote the winner. This region may have
-   * applied the late version, which never was the row at the heir.
+   * Tells the history of a late write. This region may have applied the late version, and its
+   * history would then show a version that never was the row at the heir. That is not needed if
+   * this region wrote the winner, or if the record is withdrawn, which says that the write was not
+   * lost after all.
    */
   private static void noteLateVersion(
       RowChangeSet changes, ConflictRecord late, ApplyContext rules, HlcTimestamp at) {
@@ -753,6 +783,9 @@ public record RowApplier(
       Optional<StoredRow> newest,
       ApplyContext rules) {
     StoredKey key = mutation.key();
+    // The causal context says which versions of the row this region had when it wrote, while it may
+    // lack some: as an heir, or after a start that is not verified yet. Other regions use it to
+    // find lost writes; see addHomedChange.
     CausalContext context =
         HeirContext.of(key, version, newest, rules)
             .join(StartContext.of(key, version.stamp().origin(), newest, rules.unverified()));

@@ -80,6 +80,14 @@ public record Cascade(
     return new Cascade(engine, store, viewStore, calls, other, checkCancelled);
   }
 
+  /**
+   * Erases the rows, or only counts them for a preview, and returns the effects on each table and
+   * view. Once the rows are deleted, any further failure is reported as an unknown outcome, which
+   * tells the caller to run the erasure again.
+   *
+   * <p>A table that is not transactional needs neither the transaction nor the sweep. One call
+   * erases all rows with the prefix there.
+   */
   @CanIgnoreReturnValue
   public List<ErasureEffect> run(NamedRows rows, boolean isPreview) {
     Table root = rows.table();
@@ -88,6 +96,8 @@ public record Cascade(
     reach.checkDecided();
     Iterables.concat(reach.specs(), Lists.transform(reach.views(), Table::spec))
         .forEach(calls::checkErasable);
+    // Without a locality, the prefix is one of stored keys. It must not match rows of another
+    // residency domain: the erasure would not reach those, but restores would leave them out.
     if (root.locality().isEmpty()) {
       rows.prefix().ifPresent(prefix -> calls.checkInDomain(root.spec(), prefix));
     }
@@ -130,6 +140,7 @@ public record Cascade(
       reach
           .changed()
           .forEach(table -> context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE));
+      // The locks keep DDL away from now on, but it may have come since the reach was computed.
       checkUnchanged();
       RowWriter writer = new RowWriter(engine.library(), context);
       writer.cascade(
@@ -206,8 +217,10 @@ public record Cascade(
   }
 
   /**
-   * Refreshes a view. Returns false if the view itself is the obstacle, so that the caller empties
-   * it. An outage is no reason for that, and throws.
+   * Refreshes a view. Returns false if the view itself is the obstacle, for example because its
+   * query fails or takes too long, so that the caller empties it. Two failures are no reason for
+   * that, and throw: the cancellation of the erasure, and an outage, which shows as a refusal that
+   * is transient or has an unknown outcome.
    */
   private boolean tryRefresh(Table planned) {
     TimeLimit limit = TimeLimit.in(REFRESH_MAX, engine.ticker());
@@ -225,6 +238,8 @@ public record Cascade(
           check,
           (context, transaction) -> {
             context.locks().lockTable(current(planned).spec(), LockMode.EXCLUSIVE);
+            // Looks the view up again, because a refresh may have replaced its table during the
+            // wait for the lock.
             Table view = current(planned);
             transaction.closeTable(view);
             Refresh.run(engine.library(), context, view);
@@ -245,6 +260,10 @@ public record Cascade(
   /**
    * Fails if the erasure now reaches other tables or views than it planned for. A new index or a
    * rewrite may have copied the rows, and a new foreign key leads to other tables.
+   *
+   * <p>The stored tables, with their indexes, must be exactly the same. Views are compared by the
+   * ids of their definitions, which a refresh keeps. There may be fewer than planned, because a
+   * view that was emptied no longer counts, but no new one.
    */
   private void checkUnchanged() {
     Reach now =

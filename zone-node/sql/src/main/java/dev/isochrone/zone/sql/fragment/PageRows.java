@@ -120,6 +120,11 @@ final class PageRows implements Partition {
     this.since = source.view().floor();
   }
 
+  /**
+   * Returns the next batch; it is empty at the end of the pieces, or once the page's time is over.
+   * The loop goes on past keys without a row and past finished pieces. It always makes the page's
+   * first step, so that a page which begins too late still advances.
+   */
   @Override
   public List<RowBytes> next(int rowsMax) {
     batch = new ArrayList<>(rowsMax);
@@ -138,6 +143,10 @@ final class PageRows implements Partition {
     return batch;
   }
 
+  /**
+   * Reads the next keys into the batch. A version without a document, such as the row of an erased
+   * subject, goes only into {@code unsettled}, because the digest must include it.
+   */
   private void fill(RowCursor from, int keysMax) {
     for (int keys = 0, bytes = 0; keys < keysMax && bytes < BATCH_BYTES && from.hasKey(); keys++) {
       KeyedRow version = take(from);
@@ -173,7 +182,10 @@ final class PageRows implements Partition {
     since = since.max(version.row().time());
   }
 
-  /** Ends the first piece, of which these keys were read. */
+  /**
+   * Ends the first piece, of which these keys were read. The page also depends on the deletions
+   * that the cursor has passed without returning them, so their time counts for {@code since}.
+   */
   private void cover(StoredKeyRange keys) {
     Piece piece = rest.remove();
     if (call.needsDigests()) {
@@ -184,6 +196,11 @@ final class PageRows implements Partition {
     cursor = null;
   }
 
+  /**
+   * Looks up the rows of a <b>colocated</b> table, for a join within the partition. Such rows are
+   * in the same slot as the scanned row. They count for {@code since} and {@code rowsRead}, but
+   * enter no digest.
+   */
   @Override
   public Iterator<RowBytes> find(RowBytes scanned, int tableId, Key prefix) {
     Slot slot = new StoredKey(scanned.key()).slot().orElseThrow();
@@ -225,6 +242,8 @@ final class PageRows implements Partition {
     StoredKey key = version.key();
     StoredRow row = version.row();
     try {
+      // The fast path reads an ordinary, unsealed document in its place, without a copy.
+      // findPayload gives -1 for all other records, also for tombstones and damaged ones.
       int payload = RecordCodec.findPayload(key, row.array(), row.from(), row.to());
       if (payload >= 0
           && !SealedPayload.isSealed(row.array(), payload)
@@ -264,6 +283,8 @@ final class PageRows implements Partition {
   Reply.Computed reply(Fragment.Page page) {
     if (cursor != null) {
       boolean endsInBatch = page.unread() > 0 || page.unfinished() > 0;
+      // The key of the last row that the fragment has used. If it has used the whole batch, that is
+      // the last key that the cursor has passed, with or without a row.
       StoredKey cut =
           endsInBatch
               ? new StoredKey(batch.get(batch.size() - 1 - page.unread()).key())
@@ -272,6 +293,9 @@ final class PageRows implements Partition {
       settle();
       Piece piece = rest.element();
       boolean hasMore = endsInBatch || cursor.hasKey();
+      // Covers the keys up to and including that key. The rest of the piece begins after the key.
+      // If the row is unfinished, the rest begins with it again, and names how many results to
+      // skip.
       cover(hasMore ? piece.keys().below(piece.keys().after(cut).from()) : piece.keys());
       if (hasMore) {
         rest.addFirst(piece.after(cut, page.unfinished()));

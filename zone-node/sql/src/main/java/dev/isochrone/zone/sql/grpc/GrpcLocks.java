@@ -126,6 +126,10 @@ final class GrpcLocks implements LockEnvironment {
     return members().homes();
   }
 
+  /**
+   * Whether this node's region is one of those that grant advisory locks, and this node's region
+   * lease lets it serve. {@code checkLease} returns a refusal if it does not.
+   */
   @Override
   public boolean servesAdvisoryHome() {
     int homeVersion = node.directory().get().overrides().versions().current();
@@ -133,6 +137,23 @@ final class GrpcLocks implements LockEnvironment {
         && node.controllers().checkLease(homeVersion).isEmpty();
   }
 
+  /**
+   * The calls to another node's <b>keeper</b>, the part of a node that stores claims and votes on
+   * requests for locks:
+   *
+   * <ul>
+   * <li>{@code ask} stores a claim, and gets the vote once the request is decided, or the patience
+   * has run out.
+   * <li>{@code publish} stores or renews claims.
+   * <li>{@code collect} asks for the claims that this node's keeper must know after a start,
+   * because it has kept its claims only in memory.
+   * <li>{@code fences} lists the last claims that were granted without waiting for a silent node.
+   * Such a node may go on writing, so leaders use these claims to refuse its writes. They have
+   * nothing to do with the fence of a home version.
+   * <li>{@code visit} announces a <b>guest</b>, a node that uses a table from outside its homes.
+   * The answer has the table's strong claims: those for more than ordinary reads and writes.
+   * </ul>
+   */
   @Override
   public LockPeer peer(NodeId other) {
     return new LockPeer() {
@@ -255,6 +276,7 @@ final class GrpcLocks implements LockEnvironment {
     }
   }
 
+  /** An answer is empty only if a node was silent, so this node's own keeper always has one. */
   private static <T> CompletableFuture<Outcome<T>> done(CompletableFuture<Optional<T>> answer) {
     return answer.thenApply(value -> Outcome.done(value.orElseThrow()));
   }

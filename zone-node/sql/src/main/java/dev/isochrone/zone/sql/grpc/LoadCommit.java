@@ -84,7 +84,8 @@ final class LoadCommit implements DirectoryChanges.Commit {
 
   /**
    * Closes tables, which are given with the definitions of their replacements. A further call
-   * begins the load again, which adds them to it.
+   * begins the load again, which adds them to it. It returns once all regions obey the closing and
+   * have the earlier writes, and this node knows the replacements.
    */
   @Override
   public HlcTimestamp close(List<TableSpec> tables) {
@@ -139,6 +140,11 @@ final class LoadCommit implements DirectoryChanges.Commit {
     id = calls.newId();
   }
 
+  /**
+   * Returns the replacements that {@code close} has made, in the order of {@code tables}. The
+   * caller must ask for exactly one replacement of each closed table, with the definition that it
+   * gave to {@code close}.
+   */
   @Override
   public List<TableSpec> create(List<DirectoryChanges.Hidden> tables) {
     require(
@@ -195,6 +201,14 @@ final class LoadCommit implements DirectoryChanges.Commit {
     }
   }
 
+  /**
+   * Commits the load. The replacements must have been handed out, and the change must do nothing
+   * but give the closed tables the definitions of their replacements.
+   *
+   * <p>A refusal of the commit does not prove that it has failed, because an earlier attempt may
+   * still be on its way. So a rollback follows, which does nothing if the load has ended, and whose
+   * answer says whether the load has committed. Without that answer, the outcome is unknown.
+   */
   @Override
   public boolean commit(TableChange change, Runnable applyPatches) {
     require(

@@ -116,6 +116,10 @@ final class NodeErasures implements AutoCloseable {
     clients.add(ErasureGrpc.getCascadeMethod(), this::cascade, this::toAnswer);
   }
 
+  /**
+   * Serves the gRPC call that erases the rows with a prefix of the key. It places the prefix only
+   * to refuse an invalid one before the erasure begins.
+   */
   private CompletableFuture<Outcome<List<ErasureEffect>>> cascade(CascadeRequest request)
       throws RefusedException {
     FieldPath path = FieldPath.of("prefix");
@@ -179,6 +183,11 @@ final class NodeErasures implements AutoCloseable {
       stores.audited(caller, call, List.of(Demand.toChange(Action.ADMIN, "sql", name)), change);
     }
 
+    /**
+     * Erases or previews the rows that a key names. {@code rows} says whether the key is a primary
+     * key or a prefix. A real erasure runs under {@code unfinished}, which reports it in the node's
+     * status if it fails after it has deleted its rows.
+     */
     List<ErasureEffect> run(
         TableSpec table, Key key, BiFunction<Table, Key, NamedRows> rows, boolean isPreview) {
       Supplier<List<ErasureEffect>> work =
@@ -239,6 +248,12 @@ final class NodeErasures implements AutoCloseable {
     withCascade(table, ofNode, /* pid= */ 0, waiter, action);
   }
 
+  /**
+   * Prepares an erasure that begins in this table, and passes it to the action. The erasure gets
+   * two stores. {@code store} has the node's rights, and deletes the rows. {@code viewStore} has
+   * the caller's rights, and refreshes the materialized views, because a view's query can call any
+   * function.
+   */
   private void withCascade(
       TableSpec table, Caller caller, int pid, Waiter waiter, Consumer<Cascade> action) {
     Store store = stores.storeOf(ofNode.copy());
@@ -275,9 +290,10 @@ final class NodeErasures implements AutoCloseable {
   }
 
   /**
-   * Throws if the caller has cancelled the erasure. An erasure goes on beyond the call's deadline.
-   * But the caller's deadline expires a moment earlier than this node's, and cancels the call too,
-   * so a cancellation in the last second is ignored.
+   * Throws if the caller has cancelled the erasure. An erasure goes on beyond the call's deadline,
+   * so an expired deadline must not count as a cancellation. But gRPC cancels the call in both
+   * cases, and only the remaining time tells them apart. The caller's deadline expires a moment
+   * earlier than this node's, so a cancellation in the last second is ignored as well.
    */
   private void checkAwaited(Context call) {
     checkOpen();

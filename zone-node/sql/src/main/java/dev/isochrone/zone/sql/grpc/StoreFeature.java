@@ -56,7 +56,9 @@ final class StoreFeature implements NodeFeature {
   private final GrpcLocks lockCalls;
   private final GatewayLocks locks;
   private final GrpcDiskRoom room;
+  /** Finishes the staged commits that are decided, but whose gateways have fallen silent. */
   private final PatchRecovery recovery;
+  /** Verifies indexes and foreign keys after each event that may have torn transactions. */
   private final FailoverChecks checks;
   private final NodeStores stores;
   private final Engine engine;
@@ -66,6 +68,11 @@ final class StoreFeature implements NodeFeature {
   private final NotificationFeeds notifications;
   private final NodeErasures erasures;
   private final FragmentThreads fragmentThreads;
+  /**
+   * Run the further pages of fragments that have used up the time of a page, so that short
+   * fragments don't queue behind them. A <b>fragment</b> is a part of a query's plan that runs at a
+   * partition.
+   */
   private final FragmentThreads longFragmentThreads;
   private final Fragments fragments;
   private final CopyIndexes indexes;
@@ -97,6 +104,7 @@ final class StoreFeature implements NodeFeature {
     this.statements = new GrpcStatementCalls(node, parts.access(), engine, parts.transactions());
     this.lockCalls = new GrpcLocks(node);
     this.locks = new GatewayLocks(lockCalls);
+    // The node's transactions must take SQL's table and advisory locks into account.
     parts.transactions().respect(locks);
     AtomicLong requests = new AtomicLong();
     var context =
@@ -187,6 +195,10 @@ final class StoreFeature implements NodeFeature {
     tasks.now(locks.keeper()::tick);
   }
 
+  /**
+   * The first step of a stop: ends all that reads from snapshots, because a store can't close
+   * before that. {@code closeStreams} follows, then the ports close, and then {@code close} runs.
+   */
   @Override
   public void closeReaders() {
     checks.close();
@@ -211,6 +223,10 @@ final class StoreFeature implements NodeFeature {
     defined.close();
   }
 
+  /**
+   * Stops as a crash would, in place of {@code closeStreams} and {@code close}. {@code
+   * closeReaders} has run before it.
+   */
   @Override
   public void kill() {
     statements.kill();

@@ -40,7 +40,10 @@ final class LockClaims {
   private final Map<TransactionId, Claim> strong = new LinkedHashMap<>();
   private final Map<TransactionId, Question> questions = new HashMap<>();
 
-  /** The weak locks that this node's owners have taken without a claim, on any table. */
+  /**
+   * The weak locks that this node's owners have taken without a claim, on any table. {@code weakOn}
+   * turns them into claims, so that they are obstacles for strong requests all the same.
+   */
   private final Collection<WeakLocks> unclaimed;
 
   /** A request whose vote is delayed until it is decided. */
@@ -104,9 +107,13 @@ final class LockClaims {
   }
 
   /**
-   * Whether the request has no obstacle, or is a bid that meets a held mode or a request ahead of
-   * it. So of two conflicting bids, the later one fails at once. The earlier one waits to see
-   * whether the later one is really withdrawn, because that one may have succeeded already.
+   * Whether the request has no obstacle, or is a bid that has certainly failed. A bid has failed if
+   * an obstacle holds a conflicting mode, or is ahead of it in the queue.
+   *
+   * <p>Suppose that A and then B bid for conflicting modes. B fails at once, because A is ahead of
+   * it. A stays undecided, because B may have got the lock before A's bid arrived. A waits until
+   * B's claim changes: if B withdraws its bid, A has no obstacle, and if B holds the lock, A has
+   * failed.
    */
   private boolean isDecided(Claim claim) {
     return obstacles(claim).findAny().isEmpty()
@@ -131,6 +138,10 @@ final class LockClaims {
     return new Vote(blockers, !holders.isEmpty(), isValid, guests);
   }
 
+  /**
+   * The claims of other owners that are in the way of this request. Weak claims conflict only with
+   * strong modes, so they are searched only for a strong request for a table.
+   */
   private Stream<Claim> obstacles(Claim claim) {
     LockMode mode = requestOf(claim).mode();
     return Stream.concat(
@@ -161,8 +172,9 @@ final class LockClaims {
   }
 
   /**
-   * Whether {@code other} comes before {@code claim} in the queue. It does not if it waits for a
-   * mode that {@code claim} holds: an owner passes the requests that wait for it.
+   * Whether {@code other} comes before {@code claim} in the queue. It does not if it wants a mode
+   * that conflicts with one which {@code claim} holds already. {@code other} then waits for the
+   * owner of {@code claim}, and if that owner queued behind it, each would wait for the other.
    */
   private static boolean isAhead(Claim other, Claim claim) {
     return QUEUE_ORDER.compare(other, claim) < 0 && !claim.excludes(requestOf(other).mode());

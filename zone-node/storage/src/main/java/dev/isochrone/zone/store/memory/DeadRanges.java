@@ -96,10 +96,13 @@ public final class DeadRanges {
 
   /** Apply thread: takes each write of a row, before its entry ends. */
   public synchronized void onWrite(StoredKey key, StoredRow row, SnapshotTracker.Entry entry) {
+    // A removal takes a stored version away altogether, and leaves a mark in its place. It makes no
+    // row live, so no range becomes wrong.
     if (row.isRemoved()) {
       return; // The range stays, so that readers also skip the marks that removals leave.
     }
-    // Recent writes matter only to the notes of open snapshots, and there is none.
+    // Only a reader with a snapshot from before this write can note a range that misses it. NONE
+    // means that no snapshot is open, so the recent writes are not needed.
     if (entry.keptUpTo() == SnapshotTracker.NONE) {
       forgetWrites(entry.number());
     } else {
@@ -202,6 +205,7 @@ public final class DeadRanges {
    */
   synchronized void note(
       StoredKeyRange keys, long entry, Tombstones tombstones, DeadRange.Weight weight) {
+    // Some writes after the reader's snapshot are forgotten, so any of the keys may have a row now.
     if (entry < forgottenUpTo) {
       return;
     }
@@ -227,7 +231,14 @@ public final class DeadRanges {
 
   /**
    * The first range that a reader of these keys can skip, joined with those that follow without a
-   * gap. It can reach beyond the keys.
+   * gap. It can reach beyond the keys. Null if there is none.
+   *
+   * <p>A reader can skip a range only if its snapshot has the range's entry, and all deletions in
+   * the range have happened by the time of its read. As a side effect, this method joins the stored
+   * ranges that it has passed, as far as the class comment allows.
+   *
+   * @param entry the number of the last log entry that the reader's snapshot has
+   * @param at the time as of which the reader reads
    */
   synchronized @Nullable DeadRange first(
       StoredKeyRange keys, ScanDirection direction, long entry, HlcTimestamp at) {
@@ -267,7 +278,10 @@ public final class DeadRanges {
         : null;
   }
 
-  /** Takes a key out of its range. */
+  /**
+   * Takes a key out of its range, which leaves a part below and a part above the key. A part that
+   * can't have any of the range's tombstones saves no work, and is dropped.
+   */
   private void cut(Bytes position) {
     DeadRange range = around(position);
     if (range != null) {
@@ -285,6 +299,7 @@ public final class DeadRanges {
     long settled = period() - periodsToSettle;
     DeadRange last = null;
     for (DeadRange next : List.copyOf(ascending)) {
+      // The maximum maps all settled periods to one number, so that these compare as equal.
       if (last != null
           && last.touches(next)
           && Math.max(last.period(), settled) == Math.max(next.period(), settled)) {

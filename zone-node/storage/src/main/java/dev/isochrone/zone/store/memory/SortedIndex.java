@@ -27,7 +27,8 @@ final class SortedIndex {
 
   /**
    * The sort compares numbers that have this many bytes of a row's key, followed by the row's
-   * position.
+   * position. The four bytes take 33 bits (see {@code digit}) and the position takes 30, so the
+   * number fits into a positive {@code long}.
    */
   private static final int DIGIT_BYTES = 4;
 
@@ -70,7 +71,8 @@ final class SortedIndex {
   /**
    * The first position at or after {@code from} whose row is not below a key. If {@code from} is
    * not 0, it is the result of an earlier search, and this one first looks nearby in doubling
-   * steps. That makes a merge linear.
+   * steps. Its cost then depends on the distance from that result, and not on the length of the
+   * array. That makes a merge, which searches once for each added row, linear.
    */
   static int search(long[] ascending, int from, LongPredicate isBelow) {
     int low = from;
@@ -105,6 +107,8 @@ final class SortedIndex {
     long[] merged = new long[ascending.length + added.length];
     int taken = 0;
     int filled = 0;
+    // The place of the last added row. Once `taken` has reached it, all remaining added rows belong
+    // there too, and need no search.
     int end = keys.firstAtOrAfter(ascending, 0, keys.keyOf(sorted[sorted.length - 1]));
     for (long next : sorted) {
       int smaller =
@@ -147,12 +151,16 @@ final class SortedIndex {
       shared = Math.min(shared, Arrays.mismatch(first, keys.keyOf(unsorted[i]).shared()));
       step.run();
     }
+    // Each number has a row's digit in its high bits, and the row's index in `unsorted` in its low
+    // bits. So sorting the numbers sorts the rows by their digits.
     long[] order = new long[unsorted.length];
     for (int i = 0; i < order.length; i++) {
       order[i] = (digit(keys.keyOf(unsorted[i]), shared) << POSITION_BITS) | i;
       step.run();
     }
     Arrays.sort(order);
+    // Puts the rows back in that order. `group` is where the present series of equal digits began.
+    // At the end of a series, its rows are sorted by their further bytes.
     for (int i = 0, group = 0; i < order.length; i++) {
       rows[from + i] = unsorted[(int) (order[i] % (1 << POSITION_BITS))];
       if (i + 1 == order.length || (order[i + 1] >> POSITION_BITS) != (order[i] >> POSITION_BITS)) {

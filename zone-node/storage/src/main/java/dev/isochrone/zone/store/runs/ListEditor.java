@@ -37,7 +37,10 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     private final Queue<KvEntry> ahead = new ArrayDeque<>();
     private @Nullable KvEntry head;
 
-    /** The last bound for which {@link #hasBelow} was false. It stays false for that bound. */
+    /**
+     * The last bound for which {@link #hasBelow} was false. The entries below that bound only get
+     * fewer, and all callers ask for the same size, so the answer stays false.
+     */
     private Bytes nearEnd = Bytes.EMPTY;
 
     Input(Iterator<KvEntry> entries) {
@@ -119,14 +122,20 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
    * Adds the input's entries below {@code end} to a stack, as one new run. But if the stack is
    * large, and many entries lie beyond its last key, these begin new stacks. So a sorted load needs
    * no merges.
+   *
+   * @param end the first key of the next stack's range
    */
   private List<RunStack> extend(RunList list, RunStack stack, Input input, Bytes end)
       throws IOException {
-    // The list is incomplete while the rows of an earlier release are converted into runs. Then all
-    // entries join the stack, because new stacks could outrun the scrub (the check of all rows)
-    // that ends the conversion.
+    // All entries up to `last` join the stack. For a large stack, that is its last key, and for a
+    // small one the end of its range. The list is incomplete while the rows of an earlier release
+    // are converted into runs. Then all entries join even a large stack, because new stacks could
+    // outrun the scrub (the check of all rows) that ends the conversion.
     Bytes last =
         (list.isComplete() && stack.bytes() >= policy.sharedBytesMax(list)) ? stack.lastKey() : end;
+    // Whether the next entry joins the stack. It must be below `end`. Beyond `last`, it joins only
+    // if the remaining entries below `end` are too few to be worth a stack of their own. The
+    // argument, the size of the run so far, does not matter.
     LongPredicate joins =
         bytes ->
             input.key().compareTo(end) < 0
@@ -137,6 +146,11 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     return stacks;
   }
 
+  /**
+   * Does a merge. {@code Newest} replaces the newest runs of one stack by one run. That run keeps
+   * the deletions, because they must still hide entries of the older runs. {@code Complete}
+   * rewrites all runs of some neighbouring stacks, so it can drop the deletions.
+   */
   RunList merge(RunList list, MergePolicy.Merge merge) throws IOException {
     if (merge instanceof MergePolicy.Newest newest) {
       RunStack stack = list.stacks().get(newest.stack());
@@ -163,8 +177,12 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
 
   /**
    * Writes the visible entries below a key as new stacks of one run each. It drops the others:
-   * deletions, and the entries of dropped tables. A run ends when it has the size of a file, or
-   * earlier at the end of its first table if it is too large to share a stack.
+   * deletions, and the entries of dropped tables. That is safe only because no older run remains
+   * for these keys. The name has nothing to do with the cut of a failover.
+   *
+   * <p>While the entries are of the run's first table, the run grows up to {@code fileBytes}. It
+   * takes entries of further tables only while it is smaller than {@code sharedBytesMax}. So a
+   * large run ends with its first table, and small tables share a run.
    */
   private List<RunStack> cut(RunList list, Input input, Bytes end) throws IOException {
     long fileBytes = policy.fileBytes(list);

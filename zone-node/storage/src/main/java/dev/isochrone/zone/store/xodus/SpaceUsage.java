@@ -115,6 +115,13 @@ final class SpaceUsage {
     awaitCount(Long.MAX_VALUE);
   }
 
+  /**
+   * Marks the usage as unknown until the count that Xodus has queued is over. Xodus counts in a job
+   * of the cleaner's thread, not before the cleaner's start. So this method queues a job of its own
+   * there, which runs after the count, and marks the usage as known.
+   *
+   * @param bytesMeanwhile the upper limit for {@code bytes} during the count
+   */
   private void awaitCount(long bytesMeanwhile) {
     bytesBeforeCount = bytesMeanwhile;
     isKnown = false;
@@ -135,9 +142,15 @@ final class SpaceUsage {
   }
 
   /**
-   * The bytes in use. A file that Xodus has not counted yet is taken as fully used. But after a
-   * repeated count such a file is taken as empty, because a count names only the files with live
-   * data.
+   * The bytes in use. For a file whose free space is {@code UNKNOWN}, there are three cases:
+   *
+   * <ul>
+   * <li>During a count, the file is taken as fully used. The sum is then limited to {@code
+   * bytesBeforeCount}, so that a repeated count does not make the store seem to grow.
+   * <li>After a repeated count, the file is taken as empty, because a count names only the files
+   * with live data.
+   * <li>Otherwise Xodus has not counted the file yet, and it is taken as fully used.
+   * </ul>
    */
   long bytes() {
     Log log = environment.getLog();
@@ -156,8 +169,10 @@ final class SpaceUsage {
   }
 
   /**
-   * The free bytes of a file. A count takes the unwritten rest of the last file as free, and Xodus
-   * never corrects that when it writes there. So this subtracts that rest.
+   * The free bytes of the file that begins at this address of Xodus' log. A count takes the
+   * unwritten rest of the last file as free, and Xodus never corrects that when it writes there. So
+   * for the file in which the log ended at the count ({@code countedUpTo}), this subtracts that
+   * rest.
    */
   private long freeBytes(long file) {
     long free = environment.getGC().getFileFreeBytes(file);
@@ -209,6 +224,7 @@ final class SpaceUsage {
     Log log = environment.getLog();
     StringBuilder text = new StringBuilder();
     for (long address : log.getAllFileAddresses()) {
+      // A line has a file's address and its used bytes. A file with UNKNOWN free space gets 0.
       long free = Math.min(freeBytes(address), log.getFileLengthBound());
       text.append(address).append(' ').append(log.getFileLengthBound() - free).append('\n');
     }
