@@ -87,6 +87,9 @@ public record FailoverSurvey(
       Map<Integer, UnreceivedWrites> counts, Map<RevertedQuery, RevertedWrites> reverted) {
     CutSurvey cut = new CutSurvey(this);
     CutSurvey.Losses losses = cut.losses(counts.values(), reverted);
+    // For each table: the time up to which its writes survive, and the writes that are lost. That
+    // time is the heirs' frontier, or the cut if that is earlier. MIN means that it is unknown, and
+    // is left out.
     List<FailoverPreview.TableChange> tables =
         plan.tables().stream()
             .map(table ->
@@ -136,6 +139,8 @@ public record FailoverSurvey(
    */
   static Directory withDropped(Directory known, Collection<TableSpec> tables) {
     SortedMap<TableName, TableSpec> all = new TreeMap<>(known.tables());
+    // A dropped table is added only if the directory knows of its drop, and knows all its residency
+    // domains.
     tables.stream()
         .filter(table -> table.dropped().isPresent() && known.wasDropped(table.id()))
         .filter(table -> known.domains().keySet().containsAll(table.placement().domains()))
@@ -155,8 +160,10 @@ public record FailoverSurvey(
   }
 
   /**
-   * The table with the heir that it really got. That can differ from the plan, because another
-   * failover order, or a change of the directory, may have come just before this order.
+   * The table with the heir that it really got: the home to which its rows moved at the home
+   * version of this failover. That can differ from the plan, because another failover order, or a
+   * change of the directory, may have come just before this order. If no rows moved then, the
+   * plan's entry stays.
    */
   private FailoverPlan.TableHeir withHeirOf(Directory later, FailoverPlan.TableHeir table) {
     Integer failedOverAt = later.overrides().versions().failovers().get(failed.region());
@@ -180,7 +187,11 @@ public record FailoverSurvey(
     return plan.tables().stream().flatMap(table -> heirs(table).stream()).distinct().toList();
   }
 
-  /** The regions that will serve rows of the table without waiting for the failed region. */
+  /**
+   * The regions that will serve rows of the table without waiting for the failed region. Besides
+   * the table's heir, these are the homes to which rows were already moving: the failover ends
+   * their wait for the failed region's last writes.
+   */
   private List<Region> heirs(FailoverPlan.TableHeir table) {
     return Stream.concat(table.heir().stream(), waitingHomes(table, failed.region()).stream())
         .distinct()
@@ -274,7 +285,8 @@ public record FailoverSurvey(
 
   /**
    * Whether the failed region reports a partition that the directory lacks. It may have split a
-   * partition since it last reached the other regions.
+   * partition since it last reached the other regions. Partition ids count up from 0, so such an id
+   * is beyond the layout's entries.
    */
   private boolean hasUnknownPartition() {
     return nodes.stream()
@@ -302,7 +314,10 @@ public record FailoverSurvey(
     return loss;
   }
 
-  /** The time up to which all partitions of the heir have the writer's changes. */
+  /**
+   * The time up to which all partitions of the heir have the changes of all partitions of the
+   * writer. A partition that has not answered, or has got nothing from one of them, makes it MIN.
+   */
   private HlcTimestamp frontier(Region heir, RegionEntry writer) {
     return partitions(heir).stream()
         .map(partition -> source(heir, partition.id()))
@@ -384,6 +399,10 @@ public record FailoverSurvey(
     return directory.region(region).map(entry -> entry.layout().partitions()).orElse(List.of());
   }
 
+  /**
+   * The replica that knows most of a partition, among the nodes that have answered. The highest
+   * term wins, then a leader over a follower, and then the most applied entries.
+   */
   Optional<Source> source(Region region, int partition) {
     return nodes.stream()
         .filter(node -> node.region().equals(region))

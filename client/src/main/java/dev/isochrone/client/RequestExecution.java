@@ -184,7 +184,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   public void onAcquired(@Nullable AssignedSequence assigned) {
     assignedSequence = assigned;
     if (assigned == null) {
-      // No attempt was made yet, and without a session a write can't be repeated.
+      // The write now goes without a session, and so can't be repeated. A retry state from before
+      // would allow that, so it is dropped. No earlier attempt can have taken effect, so nothing is
+      // lost with it.
       retryState = null;
     }
     perform(new RetryStep.Send(endpoint));
@@ -229,6 +231,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       return;
     }
     RoutingTable routes = dispatcher.directories().routingTable();
+    // Before a retry, check whether the client's directory has changed meanwhile: the home may have
+    // been removed or failed over, or the partition may be on other nodes. The plan's servers would
+    // then be the wrong ones.
     if (retryState != null
         && (plan.isHomeGone(routes.directory()) || plan.hasOtherReplicas(request, routes))) {
       restart(routes, lastRefusal);
@@ -249,7 +254,11 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
-  /** Measures a get that any replica may serve, and plans a hedge of its first attempt. */
+  /**
+   * Creates the receiver of an attempt's answer. For a get that any replica may serve, it measures
+   * the response time, and plans a hedge of the first attempt. A request that waits for other
+   * regions gets neither, because its time says nothing about the server.
+   */
   private OperationClient.Reply newAttempt(Endpoint server) {
     RequestPlan sent = plan;
     if (!sent.isNear() || request.isAwaitingRegions()) {
@@ -303,8 +312,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   /**
-   * Returns when to stop waiting for this server and ask another one. A request that can't be
-   * repeated, or that has no alternative server, waits until its deadline.
+   * Returns when to stop waiting for this server and ask another one. The first attempt gets at
+   * most half of the remaining time, so that a second one has a chance. A request waits until its
+   * deadline if it has no other server to ask, or is a write without a sequence number, which a
+   * second attempt could apply twice.
    */
   private TimeLimit attemptDeadline(long remainingNanos) {
     if (attemptTimeoutNanos == 0) {
@@ -477,9 +488,14 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   /**
-   * Continues with a new directory. If the outcome of an attempt is unknown and the row has moved
-   * to another partition, the request stays with the former one, which alone can tell what became
-   * of the attempt. It fails if that region is gone.
+   * Continues with a new directory.
+   *
+   * <p>If the outcome of an attempt is unknown and the row has moved to another partition, the
+   * request stays with the former partition, which alone can tell what became of the attempt. It
+   * fails if that partition's region was removed or failed over.
+   *
+   * <p>Otherwise the request takes the new plan. A write then leaves its session if SQL has defined
+   * the table meanwhile, and gets a new sequence number if its partition has changed.
    */
   private void restart(RoutingTable routes, Refusal reason) {
     Outcome<RequestPlan> newPlan = RequestPlan.of(request, routes, dispatcher);

@@ -104,6 +104,8 @@ public final class SubjectAdmin {
   public void erase(String name) throws RefusedException {
     var request = EraseSubjectRequest.newBuilder().setName(name).build();
     SqlTables tables = client.directory().sqlTables();
+    // If any table has indexes, children or materialized views, the erasure may have to cascade to
+    // them. That can take long, so the request goes to one node only, and with a longer timeout.
     var unused =
         tables.inUse().anyMatch(tables::hasDependents)
             ? client.askOneNode(

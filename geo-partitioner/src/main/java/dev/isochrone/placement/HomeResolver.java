@@ -112,6 +112,10 @@ final class HomeResolver {
     throw new AssertionError(rule);
   }
 
+  /**
+   * The region that a key's column names. It must be a possible home of the table: a region of the
+   * cluster that residency allows, or a region to which rows of the table were moved.
+   */
   private static Outcome<Region> regionByName(Directory directory, TableSpec table, String name) {
     for (Region region : directory.regions().keySet()) { // The usual case needs no set of homes.
       if (region.name().equals(name) && directory.mayHold(table, region)) {

@@ -69,6 +69,7 @@ public final class Balancer {
     if (near.size() < 2) {
       return candidates;
     }
+    // Keeps the nodes that are not avoided, or are due for another try.
     near =
         narrow(near, node -> !healthOf(node.id()).isOpen() || healthOf(node.id()).isDue(nowNanos));
     if (balancing.zone().isPresent()) {
@@ -94,6 +95,8 @@ public final class Balancer {
     Hedge best = null;
     for (NodeEntry other : routes.inRegionOfFirst(candidates)) {
       NodeHealth health = healthOf(other.id());
+      // usualNanosMax is the time within which a node almost always answers; 0 if it has never
+      // answered.
       long usual = health.usualNanosMax() > 0 ? health.usualNanosMax() : guessUsualNanos(first);
       if (!other.id().equals(first)
           && !health.isOpen()
@@ -138,6 +141,8 @@ public final class Balancer {
       }
       case LEAST_RESPONSE_TIME -> {
         long shortest = least(near, NodeHealth::expectedNanos);
+        // Takes turns among the nodes that are at most twice as slow as the quickest. A slower node
+        // that is due gets a request too, or its time would never be measured again.
         yield inTurn(
             narrow(
                 near,

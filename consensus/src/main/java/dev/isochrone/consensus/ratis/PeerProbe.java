@@ -148,6 +148,11 @@ final class PeerProbe {
     /** Intervals since the last answer, or since the first question after it. */
     private int intervals;
 
+    /**
+     * Decides the next step. After an answer, the connection rests, and is then asked again.
+     * Without an answer, it is asked after every interval, until it has been silent too long and is
+     * replaced. The new connection has never answered, so it gets the longer time for opening.
+     */
     synchronized Step afterInterval() {
       intervals++;
       if (isResting) {

@@ -240,8 +240,9 @@ public final class SharedLog {
         .left()
         .thenApply(outcome -> {
           if (!(outcome instanceof ProposeOutcome.Applied)) {
-            // The entry may still be committed. Clearing the mark is safe all the same: it has no
-            // effect while another node leads, and the next leader knows whether they have left.
+            // The entry may still be committed. Clearing the mark is safe all the same. The mark
+            // only keeps this node from serving and proposing, so it has no effect while another
+            // node leads. And the next leader knows whether the state machines have left.
             leaving.forEach(member -> member.setLeaving(false));
           }
           return outcome;
@@ -354,8 +355,18 @@ public final class SharedLog {
   }
 
   /**
-   * Takes the parts of the next entry from the queue; none if nothing can be proposed now. An entry
-   * has at most one part of each state machine, because a state machine's positions must grow.
+   * Builds the next entry from the queue; empty if nothing can be proposed now. The entry of {@code
+   * leave} comes first, and has no parts. Otherwise a waiting proposal is taken if it meets three
+   * conditions:
+   *
+   * <ul>
+   * <li>No earlier proposal in the queue is for one of its state machines. An entry has at most one
+   * part of each state machine, because a state machine's positions must grow.
+   * <li>It fits into the rest of the entry.
+   * <li>It does not separate the sections of one proposal object; see {@code mayFollow}.
+   * </ul>
+   *
+   * <p>The first proposal always meets them, so the entry is never empty.
    */
   private synchronized Optional<SharedEntry> next() {
     SharedEntry leaving = nextLeaving;

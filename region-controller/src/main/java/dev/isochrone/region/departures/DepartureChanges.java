@@ -81,15 +81,19 @@ record DepartureChanges(GlobalDirectoryState state) {
                   CommitChanges.interruptAll(next);
                   LostDomains.removeFrom(next);
                   if (state.openRelocation().isPresent()) {
-                    // The interrupted relocation makes regions forget rows, but learners must keep
-                    // the rows that they get now. A partition refuses to forget by an older home
-                    // version, and learners hear of this new one before they get rows.
+                    // The interrupted relocation makes regions forget the rows that it has brought
+                    // them. But such a region can now become a learner, and must then keep the rows
+                    // that it gets. So raise the home version. A learner hears of the new version
+                    // before it gets rows, and its partitions then refuse to forget by the
+                    // relocation's older version.
                     next.homes = next.homes.withNextVersion();
                     next.relocation = next.relocation.map(RelocationRecord::interrupted);
                   }
                 }))
             .withoutStrandedDrops(region);
     boolean hasRows = known.published().isPresent();
+    // A planned removal waits for open cuts. A region can be declared lost at any time; only the
+    // end of its departure waits for them.
     Optional<Refusal> refusal =
         begun
             .checkCluster(begin)
@@ -105,9 +109,10 @@ record DepartureChanges(GlobalDirectoryState state) {
 
   /**
    * The moved homes once a departure has begun. They change in one case: the region is lost, and
-   * all remaining regions are failed over. No region is then left to take the late writes of these
-   * regions, so their failovers could never end. They end now, and the next homes wait for all
-   * writes, as after a move.
+   * all remaining regions are failed over. A failover ends only once an heir has taken the failed
+   * region's late writes. No region is left for that, so these failovers could never end. They end
+   * now instead, and the rows' next homes wait for all writes of these regions, as after a planned
+   * move.
    */
   private MovedHomes homesWithout(Departure departure) {
     List<Region> remaining =
@@ -256,6 +261,10 @@ record DepartureChanges(GlobalDirectoryState state) {
     return Optional.empty();
   }
 
+  /**
+   * Whether a region may be an heir. {@code Succession.heir} names a failed-over region only as the
+   * last resort for a lost region, and that needs the format feature {@code LOSS_ENDS_FAILOVERS}.
+   */
   private boolean mayInherit(Region heir) {
     return !state.homes().isFailedOver(heir)
         || FormatFeature.LOSS_ENDS_FAILOVERS.isOn(state.formatLevel());

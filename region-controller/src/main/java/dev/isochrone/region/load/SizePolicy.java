@@ -99,8 +99,13 @@ record SizePolicy(
   }
 
   /**
-   * Proposes a split so that an emptier node can get a part of the partition. The nodes must differ
-   * by enough bytes, or else the fuller node must be strained and the partition busy.
+   * Proposes a split so that an emptier node can get a part of the partition. The <b>obstacle</b>
+   * is a partition that is too large to move as a whole from the fuller of two uneven nodes to the
+   * emptier one. {@code gapSlots} is how many more slots the fuller node has.
+   *
+   * <p>The split is proposed if that gap, in bytes, is worth a further log. With a smaller gap, it
+   * is proposed only if the fuller node is strained and the partition is busy, and that must have
+   * lasted longer. A dense partition is never split.
    */
   private Optional<Proposal> spread() {
     Set<NodeId> unavailable = new HashSet<>(region.nodes().keySet());
@@ -123,10 +128,18 @@ record SizePolicy(
   }
 
   /**
-   * Proposes to merge a child if it and its target, its nearest ancestor that still exists, are
-   * small and quiet together. If they are on different nodes, the merge must not make the nodes so
-   * uneven that a split would follow. No partition id is used twice, so merges stop once half of
-   * the ids are used.
+   * Proposes to merge a child into its target, its nearest ancestor that still exists. All of this
+   * must hold:
+   *
+   * <ul>
+   * <li>Together they have less than half the size at which a partition is split.
+   * <li>They are on the same nodes. Or else even the fullest node, with the child added, has less
+   * than half of {@code gapBytesMin}, so that the merge can't make the nodes uneven enough for a
+   * new split.
+   * <li>Together they get less than a quarter of {@code requestsPerSecondMin}.
+   * <li>Less than half of the partition ids are used. No id is used twice, so merges and the splits
+   * after them would otherwise use up the ids.
+   * </ul>
    */
   private Optional<Proposal> merge(PartitionEntry child) {
     Layout layout = region.layout();
@@ -162,6 +175,10 @@ record SizePolicy(
     return new Proposal(new Split(partition.id(), region.layout().nextSplit()), after, why);
   }
 
+  /**
+   * Whether a split would not divide the partition's rows: it has only one slot, or far more bytes
+   * per slot than the other partitions.
+   */
   private boolean isDense(PartitionEntry partition) {
     List<PartitionEntry> others =
         region.layout().partitions().stream()

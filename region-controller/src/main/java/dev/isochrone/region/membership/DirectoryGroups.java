@@ -92,6 +92,8 @@ public record DirectoryGroups(
     // controllers vote. The configuration then no longer says who votes, so the disk waits to be
     // admitted.
     boolean isLate = !disk.hasLogs() && roster.fetchNewest().hasMovingVotes();
+    // `founders` is empty for a disk that has to wait until the running group admits it. Only a
+    // controller that is configured to vote can found the global group.
     DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> region =
         DirectorySeat.open(
             this,
@@ -120,7 +122,16 @@ public record DirectoryGroups(
   }
 
   /**
-   * Loads a directory's checkpoint and joins the directory's Raft group.
+   * Loads a directory's checkpoint and joins the directory's Raft group. It recovers from three
+   * problems:
+   *
+   * <ul>
+   * <li>A deletion of the group's files was interrupted. It finishes the deletion first.
+   * <li>The log is damaged. It repairs the log.
+   * <li>The checkpoint is lost, and the log does not begin with the first entry. It waits for
+   * another member's checkpoint that reaches the log's beginning. If the log contradicts that
+   * checkpoint, it repairs the log instead of installing the checkpoint.
+   * </ul>
    *
    * @param name {@code global} or {@code region}
    * @param founders the first members; empty if the group has yet to admit this disk
@@ -175,6 +186,11 @@ public record DirectoryGroups(
     }
   }
 
+  /**
+   * Cuts the log, so that the member gets the missing entries from a leader. Until it has them, it
+   * must vote for no candidate that may lack them. Older releases ignore this rule, so the disk's
+   * format level rises first, which keeps them from starting on it.
+   */
   private void repair(GroupId id, List<Member> founders, ReplicatedStateMachine<?> state)
       throws IOException {
     disk.raiseFormatLevel(FormatFeature.LOG_REPAIR.level());

@@ -70,13 +70,16 @@ public final class DirectorySeat<C, S> {
       List<Member> founders,
       Generation latest)
       throws IOException {
-    // The disk notes each generation that it joins, but not the first one if it is a founder of
-    // that.
+    // The disk notes each generation that it joins, with one exception: a founder of the first
+    // generation notes nothing. So the disk is such a founder if it has no note, is among the
+    // founders, and no other controller names a later generation.
     Optional<Generation> noted = groups.disk().generation(name);
     Generation own = noted.orElse(Generation.FIRST);
     Generation generation = latest.compareTo(own) > 0 ? latest : own;
     boolean isFounder = noted.isEmpty() && !founders.isEmpty() && generation.equals(own);
-    // A disk that has been in this group before must still have its votes.
+    // A disk that has been in this group before must still have its votes, or it could vote twice
+    // in a term. It has been in the group if it has noted this generation, or if it is a founder
+    // that has joined its groups in an earlier run (hasLogs).
     if (generation.equals(own) && (noted.isPresent() || (isFounder && groups.disk().hasLogs()))) {
       groups.requireVotes(name, generation);
     }
@@ -164,13 +167,16 @@ public final class DirectorySeat<C, S> {
   }
 
   /**
-   * Founds the next generation, with this disk as the only member. No server sees it before the
-   * directory is in its log, so a crash leaves the former generation.
+   * Founds the next generation, with this disk as the only member. The disk notes the new
+   * generation, and other servers see it, only once the restored directory is in the group's log.
+   * So after a crash before that, the controller starts in the former generation.
    *
    * @param restore the command that turns an empty directory into the restored one
    * @param versions reads the version of a directory
    */
   public void found(C restore, ToLongFunction<S> versions) throws IOException {
+    // Applies the command to an empty directory as a trial, because the version that results is
+    // part of the generation's name.
     long version = versions.applyAsLong(type.apply().apply(type.empty(), restore).state());
     Generation next = new Generation(version, disk.instance().hex());
     directory.close();

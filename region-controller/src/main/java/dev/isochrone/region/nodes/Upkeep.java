@@ -126,6 +126,8 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
       }
       lost.forEach(this::replace);
       state.leaving().forEach(this::empty);
+      // A silent node without replicas is removed only if its server has come back with another
+      // disk, as a new node.
       region.nodes().keySet().stream()
           .filter(node -> silent.contains(node) && !storing.contains(node))
           .filter(this::hasLaterDisk)
@@ -172,8 +174,9 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
 
     /**
      * Begins the first of the moves that may begin. Only one log moves at a time, but a moving log
-     * may get another target. The copy of a split or merge does not count as a move, because it may
-     * have to wait for long.
+     * may get another target. A split or merge that copies rows is recorded as a move of the log
+     * that gives the rows, and for a merge also of the log that takes them. These records don't
+     * hold up the moves of other logs, because the copy may have to wait for long.
      */
     private void beginFirst(List<StartMove> moves) {
       Set<Integer> moving = new TreeSet<>(region.moves().keySet());
@@ -211,6 +214,10 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
       }
     }
 
+    /**
+     * The nodes that these moves add: their targets, without the nodes that are to store the log
+     * already.
+     */
     private NavigableSet<NodeId> successors(List<StartMove> moves) {
       NavigableSet<NodeId> successors = new TreeSet<>();
       for (StartMove move : moves) {

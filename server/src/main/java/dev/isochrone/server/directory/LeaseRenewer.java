@@ -136,6 +136,8 @@ public final class LeaseRenewer {
   private void tick() {
     if (lease.needsGrant()) {
       Address last = leader;
+      // Ask all controllers if no leader is known, or if the leader is slow to answer. Otherwise
+      // ask only the leader, once it has answered the previous request.
       if (last == null || (unanswered.contains(last) && leaderLimit.isExpired())) {
         controllers.forEach(this::ask);
       } else if (!unanswered.contains(last)) {
@@ -156,6 +158,8 @@ public final class LeaseRenewer {
 
   private void ask(Address controller) {
     if (unanswered.add(controller)) {
+      // The lease runs from this time, before the request is sent. So a slow answer can't make the
+      // lease last longer than the leader expects.
       long asked = channels.ticker().nanos();
       var _ =
           new ControllerClient(channels, List.of(controller))
@@ -210,9 +214,10 @@ public final class LeaseRenewer {
   }
 
   /**
-   * Handles a controller's refusal. After a timeout, the next request takes a new connection. The
-   * old one may still carry requests but no answers, and the leader would take those requests for
-   * the renewals of a healthy region.
+   * Handles a controller's refusal. {@code HOME_UNREACHABLE} after a long wait is taken for a
+   * timeout, and the next request then takes a new connection. The old connection may still carry
+   * requests but no answers. The leader would take those requests for the renewals of a healthy
+   * region, although this node gets no grant.
    */
   private void onRefusal(Address controller, Duration waited, Refusal refusal) {
     if (refusal.code() == RefusalCode.NOT_SUPPORTED) {

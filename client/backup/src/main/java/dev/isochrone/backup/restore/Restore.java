@@ -181,6 +181,11 @@ public final class Restore {
     }
   }
 
+  /**
+   * Notes which rows the restore has not brought back: the later rows of homes that were away, or,
+   * if the operator has named no moment, rows after the chosen moment that another option would
+   * get.
+   */
   private void noteMissingRows() throws BackupException {
     if (!older.isEmpty()) {
       notes.add(
@@ -200,6 +205,8 @@ public final class Restore {
    * @param then the saved catalog of the restore's moment
    */
   private List<Job> check(Catalog then) throws IOException, RefusedException, FormatException {
+    // Rows that access control has protected must not become readable for everyone in another
+    // cluster. If the backup's own cluster has no access control now, that is not refused.
     if (then.access().isEnabled()
         && !cluster.access().isEnabled()
         && !isSameCluster()
@@ -215,6 +222,8 @@ public final class Restore {
     List<Destination> destinations = new ArrayList<>();
     for (Selection.Part part : parts) {
       destinations.add(checkDestination(part, parts));
+      // The cluster's present grants may expose the rows. So may the saved grants, which a whole
+      // restore into another cluster can bring back before the rows.
       checkUnexposed(part, cluster.access());
       if (order.isWhole() && !isSameCluster()) {
         checkUnexposed(part, then.access());
@@ -276,6 +285,10 @@ public final class Restore {
    * Refuses a part whose name is taken by a table that this restore has not created. An index,
    * sequence or type gets another name instead, unless the order names it, or the table in its way
    * is from an unfinished restore.
+   *
+   * <p>A table can be restored in several runs, one for each domain, so a table from such a run
+   * counts as this restore's own. But once the table has its SQL definition, it takes no part that
+   * has not begun yet.
    */
   private void checkName(Selection.Part part) throws IOException, RefusedException {
     Optional<TableSpec> present = cluster.directory().table(part.name());
@@ -293,7 +306,9 @@ public final class Restore {
 
   /**
    * Refuses a table with row security if a caller who is no administrator could read it during the
-   * restore. Its policies arrive with the definitions, after the rows.
+   * restore. Its policies arrive with the definitions, after the rows. The table does not exist
+   * yet, so a grant with a condition, such as {@code home in eu}, counts as if its condition were
+   * met.
    */
   private void checkUnexposed(Selection.Part part, AccessPolicy access) throws BackupException {
     TableSpec saved = part.table().spec();
@@ -323,6 +338,8 @@ public final class Restore {
       throws IOException, RefusedException {
     Destination destination =
         Destination.of(Selection.definitionOf(part, parts), order.regions(), cluster.directory());
+    // The rows pass through this process, so it must run in a region of their residency domain.
+    // `outside` has the reason if it does not.
     Optional<String> outside =
         part.domain().flatMap(domain -> Transit.check(client, destination.directory(), domain));
     if (outside.isPresent() && !order.waives(Waiver.TRANSIT)) {
@@ -332,8 +349,10 @@ public final class Restore {
   }
 
   /**
-   * Refuses to continue an unfinished table if rows were erased in its original meanwhile. The rows
-   * that are written already would not agree with the indexes that are still to come.
+   * Refuses to continue an unfinished table if rows were erased in its original meanwhile. Such an
+   * erasure spares the restored tables that exist already. So the rows that are written keep the
+   * erased ones, and would not agree with the indexes that are still to come, from which the
+   * restore leaves them out.
    */
   private void checkNoNewErasure(Selection.Part part) throws BackupException {
     if (!part.isCopy()
@@ -386,6 +405,8 @@ public final class Restore {
     }
     new AccessRestore(client, order.regions(), notes::add).run(then.access());
     Backup backup = backups.get(0);
+    // A backup reads the catalog only from time to time. If the moment lies between two readings
+    // with different grants, it is unknown which of them were in force at the moment.
     Optional<Manifest.SavedCatalog> next = backup.manifest().catalogMaybeAt(moment());
     if (next.isPresent()
         && !backup
@@ -409,6 +430,10 @@ public final class Restore {
       RestoreMark fresh = job.part.mark(moment());
       TableSpec table = tables.get(job.part.name());
       if (table == null) {
+        // The first id of an existing table whose subjects are to cover the new table too; 0 for
+        // none. In the backup's own cluster, that is the original. In another cluster, it is a
+        // table that this run has already restored from the same original; createIn gives the first
+        // one its subjects.
         int subjectsOf = isSameCluster() ? old.firstId() : newIds.getOrDefault(old.firstId(), 0);
         marks.save(fresh); // First, so that no table is left without a mark.
         table =
@@ -421,6 +446,8 @@ public final class Restore {
                         : 0);
         tables.put(table.name(), table);
       }
+      // A mark has the table id 0 until its table exists. It now gets the id, and the home version
+      // after which a move of homes makes the writing begin again.
       if (marks.find(fresh).filter(mark -> mark.tableId() != 0).isEmpty()) {
         marks.save(fresh.begun(table.id(), client.directory().overrides().versions().current()));
       }
@@ -448,6 +475,8 @@ public final class Restore {
         writes.merge(mark.key(), (long) batch.size(), Long::sum);
         rows += batch.size();
         listener.onFile("writing", earlierFiles + file + 1, allFiles, rows);
+        // A mark counts the written files. If some rows are from an older moment, the next run may
+        // find other files for this moment, so the count would be wrong. Then no progress is saved.
         if (older.isEmpty()) { // Otherwise the next run may find other files for this moment.
           marks.save(markOf(job).afterFile());
         }
@@ -563,9 +592,9 @@ public final class Restore {
   }
 
   /**
-   * Moves restored child rows to the homes of their parents, where the foreign key that gives them
-   * their homes is not valid any more. A parent that was not restored may have moved since the
-   * moment.
+   * Moves restored child rows to the homes of their parents. That concerns the tables whose foreign
+   * key for {@code home_of} was valid in the backup, and is not valid now, for example because the
+   * parent was not restored. Such a parent may have moved to another home since the moment.
    */
   private void gatherRows(List<Job> jobs, Schema live) {
     Schema saved = selection.schema();

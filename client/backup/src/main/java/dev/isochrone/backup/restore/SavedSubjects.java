@@ -61,8 +61,11 @@ final class SavedSubjects {
   }
 
   /**
-   * Returns the subject of a row, and remembers the prefixes by which a scope can name the row: its
-   * first key value and, in a table with a locality, the value after each of the homes.
+   * Returns the subject of a row, and remembers the prefixes by which a scope can name the row. The
+   * stored key of a table without a locality is named by its first value. With a locality, a stored
+   * key begins with a home, and a scope has a home and the next value. That can be any of the
+   * table's homes, so the value is remembered with each of them. A subject that has the whole table
+   * needs no prefixes.
    */
   Optional<Subject> find(TableSpec table, Key key, SavedRows.Row row) throws FormatException {
     Optional<Subject> subject = SubjectCipher.subjectOf(saved, table, row);
@@ -107,6 +110,7 @@ final class SavedSubjects {
 
   /**
    * Creates the subjects of restored tables, once all their rows were {@linkplain #find found}.
+   * Each subject gets only its scopes in these tables. An erased subject is not created.
    *
    * @param newIds the first ids of these tables, by their first ids in the backup
    */

@@ -137,6 +137,7 @@ final class DefinitionTexts {
       return DomainRows.definition(library, visible, (int) oid, isPretty).orElse(null);
     }
     DumpForm dump = new DumpForm(visible);
+    // The dummy check has the OID of its table.
     if (oid == table.oid() && dump.needsCarrier(table)) {
       // In a dump, a table without a primary key gets a dummy check that carries its placement as a
       // comment.
@@ -260,7 +261,10 @@ final class DefinitionTexts {
                 .orElse(""));
   }
 
-  /** PostgreSQL quotes each value that is no identifier. */
+  /**
+   * Prints the options of an index, each of which is stored as {@code name=value}. PostgreSQL
+   * quotes each value that is no identifier, so here only {@code off} stays bare.
+   */
   private static String options(Index index) {
     List<String> options = index.hints().options();
     return options.isEmpty()
@@ -297,6 +301,11 @@ final class DefinitionTexts {
             .orElse("");
   }
 
+  /**
+   * Prints the order of one key, from its bits in {@code pg_index.indoption}. Like PostgreSQL, it
+   * omits the defaults: {@code ASC}, and nulls last for an ascending key or first for a descending
+   * one.
+   */
   private static String order(int option) {
     return switch (option) {
       case Part.Indexed.DESCENDING -> " DESC NULLS LAST";
@@ -323,7 +332,11 @@ final class DefinitionTexts {
         .orElse(null);
   }
 
-  /** A text that defines the same view in this session. */
+  /**
+   * A text that defines the same view in this session. It amends the text as it was written, for
+   * example with the schemas that the session's search path needs. In a dump, the placement of a
+   * materialized view comes first, as a comment.
+   */
   private String view(Visible visible, View view) {
     Context context = visible.context();
     Schema schema = visible.schema();

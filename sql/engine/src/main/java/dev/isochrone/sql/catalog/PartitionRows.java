@@ -229,6 +229,9 @@ final class PartitionRows {
           .map(others -> "(NOT (" + others + "))");
     }
     String key = keyOf(parent);
+    // The values are texts of SQL. Those of a list are its elements, of which one can be a null;
+    // `given` and `among` serve only this case. A range has its two ends, with an empty text for an
+    // open end. A hash has its modulus and remainder.
     List<String> given = values.stream().filter(text -> !text.startsWith("NULL")).toList();
     String among =
         given.size() == 1

@@ -180,6 +180,8 @@ final class Indexes {
               0, Optional.of(IndexShapes.allowed(edit, part.shape().withEqualNulls())));
     }
     TableDefinition definition = table.definition();
+    // The columns of a primary key become NOT NULL. The first branch below stores that only for a
+    // new table.
     for (int at : key.isPrimary() ? table.positions(columns) : List.<Integer>of()) {
       definition = definition.with(table.columns().get(at).withNotNull(true));
     }
@@ -267,6 +269,8 @@ final class Indexes {
       putPerCopy(edit, before, part);
       return;
     }
+    // An index puts its values into the keys of its entries. That exposes nothing new if all these
+    // columns are in the table's own key.
     if (!before.codec().keyColumns().containsAll(positions)) {
       checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
     }
@@ -310,11 +314,13 @@ final class Indexes {
         TableAttributes.DEFAULT.transactional().withHistory(table.spec().attributes().history());
     TableSpec spec =
         EntryCodec.newSpec(edit.draft().newTableId(stored), stored, placement, attributes);
+    // In a new table, the index has been complete at all times, so it counts as filled since MIN.
     SqlObject entries =
         edit.create(
             spec,
             stored.table(),
             entriesOf(edit, table, Optional.of(HlcTimestamp.MIN).filter(any -> isFilled)));
+    // Without a stored shape, the entries have the first format, which all nodes know.
     return part.withEntries(
         entries.definition().id(),
         Optional.of(part.shape()).filter(any -> edit.store().isOn(FormatFeature.INDEX_SHAPES)));

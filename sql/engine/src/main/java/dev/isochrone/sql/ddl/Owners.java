@@ -45,7 +45,11 @@ import java.util.Optional;
 final class Owners {
   private Owners() {}
 
-  /** The owner and privileges of a new object. */
+  /**
+   * The owner and privileges of a new object. These objects get none: the hidden tables of indexes
+   * and materialized views, roles, and all objects below the format level {@code SQL_OBJECTS} or
+   * from a session without a user.
+   */
   static Protection ofNew(Edit edit, TableSpec spec, ObjectDefinition.Body body) {
     Schema before = edit.draft().basis();
     Securable kind = Guarded.kindOf(body);
@@ -74,8 +78,9 @@ final class Owners {
                 .map(SqlObject::protection)
             : Optional.empty();
     String owner = ofTable.map(Protection::owner).orElse(actor.name());
-    // The sequence of a column follows its table. A superuser is a real owner only if CREATE ROLE
-    // has made it.
+    // The sequence of a column follows its table. Otherwise the creator is a real owner of a
+    // temporary object; as a superuser only if CREATE ROLE has made that superuser; and as any
+    // other role if a privilege of SQL allows the creation.
     boolean isOwned =
         ofTable
             .map(table -> table.has(Flag.OWNED))
@@ -98,6 +103,7 @@ final class Owners {
                     .orElse(Acl.EMPTY)
                     .items());
     Protection plain = Protection.of(owner).with(Flag.OWNED, isOwned);
+    // A nominal owner must gain no rights, so a stored list of privileges leaves it out.
     return acl.equals(initial) ? plain : plain.with(isOwned ? acl : acl.without(owner));
   }
 
@@ -130,6 +136,9 @@ final class Owners {
   /**
    * Runs {@code OWNER TO}. The sequences of a table's columns follow the table. Until the cluster
    * has a role of SQL, an impossible change only warns, because earlier releases accepted any name.
+   *
+   * <p>Naming the present owner does nothing if that owner is a superuser, or if the caller lacks
+   * the owner's rights. Otherwise it goes on, and so turns a nominal owner into a real one.
    */
   static void set(Edit edit, Guarded object, RoleSpec role) {
     Authority authority = edit.authority();
@@ -153,6 +162,7 @@ final class Owners {
     roles.require(owner);
     actor.requireOwner(object);
     requireMember(edit, owner);
+    // As in PostgreSQL, the new owner must be allowed to create objects in the schema.
     if (!actor.isSuperuser()
         && object.kind() != Securable.SCHEMA
         && object.kind() != Securable.DATABASE) {
@@ -191,6 +201,8 @@ final class Owners {
         throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
             "the objects of role %s are required by the database system", role);
       }
+      // An object that belongs to a table, such as the sequence of a column, follows that table.
+      // definition().owner() is such a table, and no role.
       List<SqlObject> owned =
           reachable(edit, role).stream()
               .filter(object ->

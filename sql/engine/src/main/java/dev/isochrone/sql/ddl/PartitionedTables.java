@@ -84,6 +84,11 @@ final class PartitionedTables {
                         each.freePartNumber(), List.of(key.number()), by.strategy(), List.of()))));
   }
 
+  /**
+   * Refuses the options that a partitioned table or a partition can't have. Options that only tune
+   * PostgreSQL's speed have no effect, and always pass. The partitioned table itself takes only
+   * {@code plain_keys} besides.
+   */
   static void checkOptions(List<Option> options, boolean isParent) {
     for (Option option : Iterables.filter(options, each -> !each.isForSpeed())) {
       if (!OPTIONS_OF_PARTITIONS.contains(option.name())) {
@@ -114,6 +119,7 @@ final class PartitionedTables {
     tables.forEach(table -> checkAllowed(table, statement));
     String tag = work.get();
     for (Table old : tables) {
+      // A statement with ONLY concerns the partitioned table alone.
       if (old.isPartitioned() && !names.get(0).isOnly()) {
         if (statement instanceof Definition.Alter alter) {
           repeatInPartitions(editor, old, alter);
@@ -121,6 +127,8 @@ final class PartitionedTables {
         PartitionParts.follow(editor, old);
       }
       Edit after = editor.view();
+      // The statement took the locks and passed the checks for an ordinary table. If a concurrent
+      // statement has attached the table since, those don't suffice.
       if (old.partitionParent().isEmpty() && after.current(old).partitionParent().isPresent()) {
         throw SqlState.SERIALIZATION_FAILURE.error(
             "\"%s\" has become a partition meanwhile", old.name());
@@ -155,7 +163,8 @@ final class PartitionedTables {
   /**
    * Locks the partitioned table, so that DDL on it and on its partitions runs one statement at a
    * time. The lock stops no reader or writer. {@code CREATE INDEX} on a partition needs no such
-   * lock, because a further index breaks no rule.
+   * lock, because a further index breaks no rule. The lock is also left out if the editor has no
+   * transaction, or if other transactions can hold no locks on the table that are worth a wait.
    */
   private static void lockParent(Editor editor, Table table, Definition statement) {
     Optional<Table> parent =
@@ -179,6 +188,11 @@ final class PartitionedTables {
     }
   }
 
+  /**
+   * Refuses an action of {@code ALTER TABLE} on a partitioned table or a partition. A partition's
+   * columns change only through its parent. A partitioned table can't change the type of its
+   * partitioning column, and can't get a serial or identity column while it has partitions.
+   */
   private static void checkAllowed(Table table, Alteration action) {
     if (action instanceof Alteration.SetOptions set) {
       checkOptions(set.options(), table.isPartitioned());

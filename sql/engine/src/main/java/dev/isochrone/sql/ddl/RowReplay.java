@@ -173,6 +173,8 @@ public final class RowReplay {
     void write() {
       context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
       List<Key> keys = presentKeys(Lists.transform(writes, Write::key));
+      // Keys that differed only in their homes can become equal in the present table, and two lost
+      // rows would then be one.
       require(
           Set.copyOf(keys).size() == keys.size(),
           "has another locality since; write the rows with SQL");
@@ -232,6 +234,8 @@ public final class RowReplay {
         present.ifPresentOrElse(
             old -> updates.update(old, row.orElseThrow()), () -> inserted.add(row.orElseThrow()));
       }
+      // A deletion needs the stronger lock, which waits for the transactions that have written
+      // children of the row.
       new RowLocker(transaction, table).lockKeys(deleted);
       writer.delete(table, deleted);
       updates.finish();
@@ -252,8 +256,9 @@ public final class RowReplay {
     }
 
     /**
-     * Compares a present row with its base, and throws if it has neither its base nor its lost
-     * values.
+     * Compares a present row with its base, unless the replay may overwrite. A row that differs
+     * from its base always makes the replay fail. If it lacks its lost values too, this throws at
+     * once. Otherwise it sets {@code changed}, and {@code run} throws at the end.
      *
      * @param isPresent tests whether a version equals the present row
      */
@@ -266,6 +271,11 @@ public final class RowReplay {
       }
     }
 
+    /**
+     * Whether a lost or base version equals the present row. The version may be of a former
+     * definition, so it is converted, and both are compared in the present table's encoding. Two
+     * absent rows are equal.
+     */
     private boolean isSame(Key key, Optional<Document> version, Optional<@Nullable Object[]> row) {
       Function<@Nullable Object[], Document> encode = each -> table.codec().encode(each).document();
       return (version.isEmpty() || row.isEmpty())
@@ -315,11 +325,18 @@ public final class RowReplay {
           convert(
               key, whole, at -> present.isPresent() ? present.get()[at] : defaults.of(table, at));
       if (present.isPresent() && table.locality().filter(Locality::isHidden).isPresent()) {
+        // The home column is hidden, so it is no value of the user's. The row stays in the home
+        // that it has now, even if it has moved since.
         row[table.homePosition()] = HomeKeys.homeOf(present.get());
       }
       return Optional.of(row);
     }
 
+    /**
+     * Reads the present row's chunk that corresponds to a lost chunk. The key of a chunk is that of
+     * its row plus one component, and the row's key may have changed. The row is locked already, so
+     * the guard {@code CLOSED} serves to read the present without a further lock.
+     */
     private Optional<Document> chunkOf(@Nullable Object[] row, Key lostChunk) {
       List<KeyPart> parts = new ArrayList<>(RowCodec.keyOf(row).parts());
       parts.add(KeyValues.last(lostChunk));
@@ -345,6 +362,11 @@ public final class RowReplay {
       return row;
     }
 
+    /**
+     * Converts a value to the present type of its column. Refuses if a rewrite has computed the
+     * column's values anew since the lost write: {@code versionOf} identifies the last such
+     * rewrite, and a cast could not repeat its computation.
+     */
     private @Nullable Object cast(@Nullable Object value, SqlColumn from, SqlColumn to) {
       require(
           former.spec().attributes().ancestry().versionOf(from.field())

@@ -74,6 +74,8 @@ final class RowRewriter {
     this.transaction = transaction;
     RowWriter.checkWritable(edit.schema(), after);
     this.checks = RowChecks.of(edit.library(), context, after);
+    // The transaction must have no open checks of the table's rows, such as those of deferred
+    // constraints, because the rewrite would invalidate them.
     transaction.checks().orElseThrow().checkNoneFor(before, "rewrite");
     this.hasNewLocality = !after.locality().equals(before.locality());
     this.isPlaced = hasNewLocality && !keepsHomes();
@@ -82,7 +84,8 @@ final class RowRewriter {
 
   /**
    * Whether each row stays in its home, because the table has homes by row before and after, from
-   * the same columns. If the rewrite moved such a row, its children would stay behind.
+   * the same columns. Such rows must not be placed again: if the rewrite moved one of them, its
+   * children would stay behind in its former home.
    */
   private boolean keepsHomes() {
     return before.isByRow()
@@ -110,7 +113,9 @@ final class RowRewriter {
    */
   void copyAll(SqlTransaction source, Workspace workspace, Consumer<RowProgress> afterBatch) {
     RowHomes homes = homesIn(source);
+    // Reads all parents in one scan, if that is cheaper than looking them up for each batch.
     placingKey().filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
+    // When a table gets residency by home, each domain reads all rows, and keeps only its own.
     Iterator<@Nullable Object[]> old =
         Residencies.share(
             before, after, new TableReader(source, context).scanToEnd(before, Guard.NONE));
@@ -179,6 +184,11 @@ final class RowRewriter {
     return convert(read(source, before, keys), homesIn(source));
   }
 
+  /**
+   * Converts old rows to the new definition. If the rows may get other homes, it first sets these
+   * in {@code batch} itself. Then it computes the changed columns from the old row, checks the
+   * constraints, and appends the new key.
+   */
   private List<@Nullable Object[]> convert(List<@Nullable Object[]> batch, RowHomes homes) {
     if (isPlaced) {
       homes.place(after, batch);
@@ -220,6 +230,8 @@ final class RowRewriter {
     ChunkWriter batcher = new ChunkWriter(transaction, after.spec());
     rows.forEach(row -> RowWriter.put(batcher, after, row));
     batcher.flush();
+    // In a table with a locality, the same primary key can be stored under two homes. The stored
+    // keys then differ, so the checks of the callers would miss that duplicate.
     new CrossHomeDuplicates(after.primary(), transaction, context).checkExisting(rows);
     indexWriters().forEach(index -> index.fill(rows));
   }

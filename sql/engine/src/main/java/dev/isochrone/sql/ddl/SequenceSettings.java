@@ -110,9 +110,11 @@ final class SequenceSettings {
     if (editor.transaction().isPresent()
         && done.resolver().find(alter.name()).orElse(null) instanceof Sequence next) {
       Sequence old = get(done.draft().basis(), next.oid());
-      // After a failover, a counter skips values by its present settings, so the settings must not
-      // change within a generation. So if the sequence now steps to other values, as with a new
-      // increment, it begins a new generation, unless it never skips (its lead is 0).
+      // After a failover, a counter skips values by the sequence's present settings, so these must
+      // not change within a generation. A new generation therefore begins if the sequence now steps
+      // to other values, as with a new increment. That is needless if the statement has RESTART,
+      // which begins one anyway, or if the sequence never skips, because its lead is 0 before and
+      // after.
       if (alter.options().restart().isEmpty()
           && !old.definition().hasStepsOf(next.definition())
           && (old.definition().lead() > 0 || next.definition().lead() > 0)) {
@@ -163,6 +165,7 @@ final class SequenceSettings {
     }
 
     SequenceDefinition definition = define(edit, alter.options(), old.type(), Optional.of(old));
+    // A sequence that gives each home its own values needs settings by which every home gets some.
     if (!definition.suitsHomes()) {
       throw SequenceHomes.unsuitable(sequence);
     }
@@ -252,6 +255,7 @@ final class SequenceSettings {
         .orElse(definition);
   }
 
+  /** The {@code CACHE} of a sequence. Below the format level {@code SQL_OBJECTS} it is always 1. */
   private static long cache(Edit edit, SequenceOptions options, Optional<SequenceDefinition> old) {
     return edit.store().isOn(FormatFeature.SQL_OBJECTS)
         ? options.cache().or(() -> old.map(SequenceDefinition::cache)).orElse(1L)

@@ -85,7 +85,14 @@ final class ReadNeeds {
     add(plan, Per.STATEMENT, Optional.empty());
   }
 
-  /** Adds a node, which may be a part of a chain that runs at the partitions. */
+  /**
+   * Adds a node, which may be a part of a chain that runs at the partitions. The input of a {@code
+   * Probe}, a hash table, is read once for each statement. A common table is counted at its first
+   * use only, and for each row if it reads values of an outer row.
+   *
+   * @param per how often the node is opened
+   * @param chain the top node of the chain; empty if the node runs at the gateway
+   */
   private void add(Node node, Per per, Optional<Node> chain) {
     switch (node) {
       case Remote remote ->
@@ -140,8 +147,10 @@ final class ReadNeeds {
 
   /**
    * Adds the lookup of a join. At the partitions, it needs nothing if its rows are in the partition
-   * of the scanned row. Otherwise it becomes a broadcast hash table, unless building that asks
-   * further homes. In the remaining cases the gateway looks the rows up.
+   * of the scanned row. Otherwise it becomes a broadcast hash table, unless building that table
+   * asks further homes: its scan must stay within the lookup's known homes, and read just one
+   * region, or only regions that the chain reads too. In the remaining cases the gateway looks the
+   * rows up. It always does so in a transaction whose commit validates all reads.
    */
   private void addLookup(KeyLookup lookup, Optional<Node> chain) {
     Node top = chain.filter(any -> !run.context().transaction().isValidated()).orElse(null);
@@ -161,7 +170,11 @@ final class ReadNeeds {
   /**
    * Adds the locks of a scan's rows. A <b>locking get</b> reads and locks one row by its key in a
    * single request. If that request is all that is needed ({@code isDirect}), no read is added for
-   * the input.
+   * the input. For that, the key must be the only condition, and the row's home must be known: by
+   * the table, or for homes by row from a local copy.
+   *
+   * <p>A mode that conflicts with itself is exclusive, and locks a row of a global table in each
+   * home in turn.
    */
   private void addLock(Lock lock, Per per) {
     TableScan scan = scanOf(lock.input(), lock.scan());
@@ -208,8 +221,9 @@ final class ReadNeeds {
       } else if (path.isSpread() || run.context().transaction().table(index.spec()).canCompute()) {
         addRanges(path, regions, 1, per);
       } else {
-        // A range of an index is spread over its buckets, unless an equality fixes the value that
-        // chooses the bucket.
+        // The ranges are read one by one. A range of an index is spread over its buckets, unless an
+        // equality fixes the value that chooses the bucket. That is the first value after the
+        // prefixMin columns that choose the home. IS NULL does not fix it.
         int buckets =
             (index.isKey()
                     || path.equalities().stream().filter(each -> !each.isNullTest()).count()
@@ -234,7 +248,15 @@ final class ReadNeeds {
     }
   }
 
-  /** Adds the reads of the rows that tell a scan its homes. */
+  /**
+   * Adds the reads of the rows that tell a scan its homes, such as a tenant. They are needed only
+   * for a by-row table that is not read from the local copy. If the scan's known homes are those of
+   * certain rows, the statement reads these rows once. If a scan without known homes still reads
+   * only some homes, it looks up the parents that its index path names.
+   *
+   * <p>A lookup of a unique value with claims finds its rows by itself ({@code findsItself}). It
+   * needs neither read, except that an announced statement still makes the first one.
+   */
   private void addHomeSearch(TableScan scan, Per per) {
     Table table = scan.table();
     if (!table.isByRow() || run.context().transaction().readsCopy(table.spec())) {
@@ -276,6 +298,10 @@ final class ReadNeeds {
     }
   }
 
+  /**
+   * Adds a read. A survey of its regions comes first if the read has several keys in more than one
+   * region or far partition, or if the statement is announced. Each region is surveyed only once.
+   */
   private void addRead(String reason, Set<Region> regions, int trips, Per per, int keys) {
     boolean isWide = keys > 1 && (regions.size() > 1 || homes.farPartitions(regions, keys) > 1);
     if ((isWide || isAnnounced) && surveyed.addAll(regions)) {

@@ -94,7 +94,13 @@ final class WriteNeeds {
     this.needs = needs;
   }
 
-  /** The regions of the rows that a statement writes itself. */
+  /**
+   * The regions of the rows that a statement writes itself. A global table is written in all homes.
+   * An update, a deletion, or a write to a multi-master table goes where its scan reads. An insert
+   * goes to the homes that its values of the home column name. A null there means the near home in
+   * a by-row table. If the value is unknown, or the home comes from a parent, the insert may go
+   * wherever a search for a row would.
+   */
   static Set<Region> regionsOf(PlannedWrite write, ExpectedHomes homes) {
     Table table = write.target().table();
     Node source = write.change().source();
@@ -157,10 +163,13 @@ final class WriteNeeds {
     int rows = given instanceof Values values ? values.rows().size() : MANY;
     OnConflict clause = insert.onConflict().orElse(null);
     if (clause != null) {
+      // With ON CONFLICT, the writer takes the rows one by one, so the needs arise for each row.
       per = rows > 1 ? Per.ROW : Per.STATEMENT;
       rows = 1;
-      // Whether a conflicting row must be in the regions of the new row. Otherwise it is searched
-      // for.
+      // Whether a conflicting row must be in the regions of the new row. That is so if each unique
+      // index of the clause has no claims, and is the table's key or begins with the columns that
+      // choose the home. Otherwise the row is searched for. These indexes are PostgreSQL's
+      // "arbiters", which are unrelated to the arbiter region of a unique value.
       boolean isBeside =
           clause.arbiters().stream()
               .allMatch(
@@ -205,6 +214,16 @@ final class WriteNeeds {
         columns);
   }
 
+  /**
+   * Adds the needs of a change: for its keys, for its index entries and claims, and for its foreign
+   * keys in both directions.
+   *
+   * <p>A parent is checked if the change sets the columns of the foreign key, or changes the key of
+   * a row that takes its home from that parent. A null refers to no parent.
+   *
+   * <p>Children are searched if a deletion or update affects the referenced columns, or if an
+   * update moves a row from which they take their home.
+   */
   private void addEdit(Edit edit) {
     Table table = edit.table();
     for (Set<Region> regions : homes.replicas(table, edit.regions())) {
@@ -283,6 +302,8 @@ final class WriteNeeds {
     for (Scalar given : valuesOf(source, first.column())) {
       Scalar value = DefaultValue.resolve(given, context);
       Object known = ExpectedHomes.isKnown(value) ? value.evaluate(homes.run()) : null;
+      // The value is unknown, but its arbiter is near if it is the default of a UUID column, or
+      // comes from a sequence that only the near home is asked for.
       boolean isMadeHere =
           (given instanceof DefaultValue && first.type().is(Types.UUID))
               || homes
@@ -318,6 +339,8 @@ final class WriteNeeds {
   private void addParents(Edit edit, Reference key) {
     Table parent = key.parent();
     Set<Region> rows = sharesHomes(key) ? edit.regions() : homes.searched(parent);
+    // With homes by row, the stored key begins with the home. So the key alone suffices only if a
+    // local copy can tell that home.
     boolean isByKey =
         key.parentIndex().isKey() && (!parent.isByRow() || homes.store().hasCopy(parent.spec()));
     addLocks(
@@ -369,9 +392,12 @@ final class WriteNeeds {
               : edit.regions();
       needs.add(new Need(reasonOf(key), homes.ofEntries(key.parentIndex(), parents), 3, per, 0));
     }
+    // The parent may move to another home, and its children move with it.
     if (key.givesHome() && edit.columns().contains(edit.table().homePosition())) {
       addCascade(key, update(child, rows, MANY, List.of(child.homePosition())));
     }
+    // The action of the foreign key: CASCADE deletes the children of a deleted parent. In all other
+    // cases, CASCADE, SET NULL and SET DEFAULT update the children's columns.
     if (edit.kind() == Kind.DELETE && action == Action.CASCADE) {
       addCascade(key, new Edit(Kind.DELETE, child, rows, MANY, List.of()));
     } else if (!isMove && action != Action.NO_ACTION && action != Action.RESTRICT) {
@@ -397,7 +423,11 @@ final class WriteNeeds {
     per = outer;
   }
 
-  /** Whether each child is in the region of its parent. */
+  /**
+   * Whether each child is in the region of its parent. With a locality, that is so if a valid
+   * {@code home_of} key ties them. Without one, the foreign key must lead from the child's home
+   * column to the parent's, and both tables must give equal values the same home.
+   */
   private boolean sharesHomes(Reference key) {
     if (!new ReferenceReader(key).hasHomeColumn()) {
       return key.tiesHomes(context.schema());

@@ -97,7 +97,8 @@ public final class SessionLocks {
   /**
    * Raises the weaker lock of DDL to EXCLUSIVE. Call it before the transaction writes or locks rows
    * of a table that it has changed. The transaction takes no row locks in such a table, so no other
-   * transaction may have any.
+   * transaction may have any. The two weaker modes of DDL still let other transactions lock rows;
+   * ACCESS EXCLUSIVE does not, and needs no raise.
    */
   public void excludeRowLocks(LockName table) {
     Predicate<LockMode> holds = mode -> isHeld(new NamedLock(table, mode));
@@ -126,6 +127,8 @@ public final class SessionLocks {
         ofTransaction.add(lock);
         inOrder.add(lock);
       } catch (SqlException e) {
+        // The end of a short wait is reported like a lock timeout. It is a real one only if the
+        // session has a timeout (zero means none), and the waits together have reached it.
         if (e.state() != SqlState.LOCK_NOT_AVAILABLE
             || (!timeout.get().isZero() && waited.compareTo(timeout.get()) >= 0)) {
           throw e;
@@ -161,6 +164,12 @@ public final class SessionLocks {
             });
   }
 
+  /**
+   * Tries all locks without waiting. If one is busy, it gives back those of this call, and waits
+   * for the busy lock. The next round begins with that lock held.
+   *
+   * @param await waits for a lock and takes it; false if the caller may not wait
+   */
   private boolean lockAll(List<NamedLock> locks, Predicate<NamedLock> await) {
     int before = savepoint();
     for (int round = 0; ; round++) {
@@ -270,6 +279,9 @@ public final class SessionLocks {
    * session may have by now.
    */
   public boolean undoSince(long mark) {
+    // Each lock since the mark has raised the count and added an element. An unlock raises the
+    // count too, but empties the list. So the list is too short after an unlock, and also if it has
+    // dropped old elements at its limit.
     if (changeCount - mark > undoable.size()) {
       return false;
     }
@@ -297,6 +309,10 @@ public final class SessionLocks {
     return !ofSession.isEmpty();
   }
 
+  /**
+   * Releases at the store those of these locks that neither the transaction nor the session still
+   * holds. The store has each lock only once, even if both have taken it.
+   */
   private void releaseUnheld(List<NamedLock> locks) {
     if (!locks.isEmpty()) {
       store.release(

@@ -113,6 +113,12 @@ final class Estimates {
     return known;
   }
 
+  /**
+   * Estimates the rows of one node. A {@code Shortcut} and a {@code Fallback} each have two plans
+   * for the same rows, so only one plan counts. The right side of a join is opened once for each
+   * row of the left side, so its estimate is the number of partners of one row, and the join
+   * multiplies the two sides.
+   */
   private double compute(Node node) {
     if (node instanceof Shortcut shortcut) {
       return rows(shortcut.fallback());
@@ -132,6 +138,9 @@ final class Estimates {
     } else if (node instanceof Filter filter) {
       return inputs.get(0) * selectivity(filter.scalars());
     } else if (node instanceof Probe probe) {
+      // A Probe is the hash table of a join, and returns the rows of one key. That is its input
+      // divided by the number of different keys. There are no more different keys than the largest
+      // table behind the keys has rows.
       double tableRows =
           probe.keys().stream()
               .flatMap(key -> origin(key).stream())
@@ -185,6 +194,8 @@ final class Estimates {
         others *= guess(condition);
       }
     }
+    // Multiplies the shares of the joins, of each scan's sample, and of the other conditions. They
+    // are sorted first, so that the rounding does not depend on the order of the hash maps.
     return Stream.concat(
             joins.values().stream(),
             matching.entrySet().stream()
@@ -195,6 +206,12 @@ final class Estimates {
         .reduce(others, (first, next) -> first * next);
   }
 
+  /**
+   * The share of rows that meet a condition which no sample can test. An equality keeps one of the
+   * distinct values of its side that has the most; sides that are fixed for the whole run don't
+   * count. {@code x IN (subquery)} keeps one distinct value of {@code x} for each row of the
+   * subquery, but no more rows than an unknown condition.
+   */
   private double guess(Scalar condition) {
     if (isEquality(condition)) {
       return 1
@@ -231,7 +248,10 @@ final class Estimates {
 
   /**
    * Like {@code scanOf}, but only if the planner can evaluate the scalar for the rows of the
-   * table's sample.
+   * table's sample. The sample must have rows, and the scalar must not be volatile, or contain a
+   * subquery, a call of a user's function or a {@code Let}. It may have parameters only if they
+   * stand for the literals of a {@code Template}, because only those values are known during
+   * planning.
    */
   private Optional<TableScan> sampledScanOf(Scalar value) {
     return scanOf(value)
@@ -246,6 +266,10 @@ final class Estimates {
                             || part instanceof Scalar.Let));
   }
 
+  /**
+   * Creates an execution in which the planner evaluates a scalar for sampled rows. It has the
+   * template's present literals as parameters, and room for all slots up to the scan's last one.
+   */
   private Execution runFor(Scalar value, TableScan scan) {
     return new Execution(
         context,
@@ -285,6 +309,8 @@ final class Estimates {
    * frequent as the present one. For any other condition, they need the same literals.
    */
   private void limitValues(Template template, Scalar condition, TableScan scan, Execution run) {
+    // Finds the form `own = other`, where `own` reads the table and has no parameters, as in
+    // `country = $1`. Only then are the sample's values of `own` the same for all statements.
     Comparison equality =
         Comparison.of(condition, scan.outputs())
             .filter(found -> found.symbol().equals("=") && !hasParameters(found.own()))
@@ -312,8 +338,9 @@ final class Estimates {
 
   /**
    * Tells how nearly unique a column of a node is, or an expression of its columns: how many rows
-   * of the table's sample have the same value as an average row. Infinite without a sample. It does
-   * not depend on the estimated size of the table.
+   * of the table's sample have the same value as an average row. A null counts as 0, because it
+   * equals nothing. The result is infinite without a sample, and for a type without an order. It
+   * does not depend on the estimated size of the table.
    */
   double repeats(Node node, Scalar column) {
     var _ = rows(node);
@@ -378,7 +405,9 @@ final class Estimates {
     Multiset<Optional<Object>> values = sampledValues(origin);
     double seen = values.elementSet().size();
     double share = Math.min(1, sampled.size() / tableRows(table));
-    // A sample has whole partition keys, so it has all rows of each value of their last column.
+    // A sample has all rows of each of its partition keys. If this column is the last one of the
+    // partition key, the sample therefore has all rows of each of its values. It then has the same
+    // share of the values as of the rows.
     if (table.primary().columns().indexOf(origin.position()) == table.primary().prefixMin() - 1) {
       return seen / share;
     }

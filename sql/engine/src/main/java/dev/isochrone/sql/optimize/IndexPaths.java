@@ -92,9 +92,9 @@ final class IndexPaths {
     }
     List<Equality> equalities = new ArrayList<>();
     for (Scalar key : keys) {
-      // IS NULL counts as an equality only where nulls have entries: not in the primary key, and
-      // not in the columns that choose the home. An index in the first stored format (without
-      // hasLeadingNulls) also has no entry for a row whose first key is null.
+      // IS NULL counts as an equality only where nulls have entries: not in the table's stored key,
+      // and not in the first prefixMin columns, which choose the home. An index in the first stored
+      // format (without hasLeadingNulls) also has no entry for a row whose first key is null.
       boolean hasNulls =
           !index.isKey()
               && equalities.size() >= index.prefixMin()
@@ -115,6 +115,10 @@ final class IndexPaths {
             bounds(next, stored, Side.LOWER),
             bounds(next, stored, Side.UPPER),
             /* isCovered= */ false);
+    // An index in the first format lacks the rows whose first key is null. That does no harm if an
+    // equality or a bound excludes these rows, or if the column can't be null. A path is spread if
+    // its equalities lack columns that choose the home of the entries; only the table's stored key
+    // allows that.
     boolean hasRows =
         !equalities.isEmpty()
             || path.excludesNulls()
@@ -160,6 +164,8 @@ final class IndexPaths {
                 sides.get(0)));
       }
     }
+    // A search needs a key of the index, an operator that the index serves, and a usable value that
+    // does not read the scanned table.
     searches.removeIf(each ->
         each.key() < 0
             || !new IndexTokens(index, each.key()).serves(each.operator())
@@ -173,8 +179,10 @@ final class IndexPaths {
   }
 
   /**
-   * The searches for {@code similarity(a, b) >= threshold}. For the similarity of words, only
-   * {@code b} can be the key.
+   * The searches for {@code similarity(a, b) >= threshold}, or the same with {@code >}, where the
+   * function is one of {@code pg_trgm}. Either text can be the key, but for the similarity of words
+   * only {@code b} can. The search asks for some trigrams of the other text, of which every text
+   * that reaches the threshold has at least one; the function {@code NEEDED} computes them.
    */
   private static List<IndexPath.Search> similarities(List<Scalar> keys, Scalar.Call comparison) {
     Scalar threshold = comparison.operands().get(1);
@@ -202,6 +210,11 @@ final class IndexPaths {
         : value;
   }
 
+  /**
+   * The position of the index's key that a value is; -1 if it is none. The value must have the
+   * key's type, unless the key is a string (category {@code S}), which may be relabeled as another
+   * string type.
+   */
   private static int position(List<Scalar> keys, Scalar value) {
     return Iterables.indexOf(
         keys,
@@ -224,6 +237,13 @@ final class IndexPaths {
         .toList();
   }
 
+  /**
+   * An equality for a key. One with a single value is preferred to {@code = ANY}, which takes a
+   * lookup for each element.
+   *
+   * @param hasNulls whether the index has entries for a null in this key, so that {@code IS NULL}
+   * counts
+   */
   private Optional<Equality> equality(Scalar key, boolean hasNulls) {
     return comparisons.stream()
         .filter(each -> each.isOf(key))
@@ -279,6 +299,8 @@ final class IndexPaths {
                   each -> each.isOf(key) && (each.isEquality() || side.isBoundBy(each.symbol())))
               .filter(each -> each.fitsOrderOf(stored.get(values.size()).type()))
               .findFirst();
+      // The bound ends at a key without a comparison, after a comparison that is no equality, and
+      // at a type whose stored form does not sort like its values, such as an enum.
       if (found.isEmpty() || !symbol.equals("=") || !KeyValues.keepsOrder(key.type())) {
         break;
       }

@@ -92,7 +92,12 @@ final class JoinSearch {
   private final Estimates estimates;
   private final JoinGraph graph;
   private final JoinWidth width;
+  /**
+   * Whether an input reads only known homes of a by-row table, such as one tenant's. A step that
+   * would ask all homes then gets a {@code homePenalty}.
+   */
   private final boolean hasKnownHomes;
+  /** Caches the steps by their part, and by the positions of the conditions that join it. */
   private final IdentityHashMap<Part, Map<BitSet, Step>> steps = new IdentityHashMap<>();
 
   JoinSearch(
@@ -120,6 +125,8 @@ final class JoinSearch {
   }
 
   Order best() {
+    // `found` keeps the best order for each signature over all rounds. A branch adds several inputs
+    // at once, so an order that it extends waits there until the round for its number of inputs.
     List<Part> parts = Cursors.concat(graph.inputs(), graph.branches(this::mayScan));
     Map<Integer, Order> found = new LinkedHashMap<>();
     List<Order> orders = List.of(Order.EMPTY);
@@ -157,6 +164,12 @@ final class JoinSearch {
                 && context.store().homes(scan.table().spec(), Optional.empty()).size() == 1));
   }
 
+  /**
+   * Appends a part to an order. The rows are all pairs, times the share that meets the joining
+   * conditions. The cost grows by that of finding the partners, and by that of the pairs that meet
+   * the equalities. After at most one row, no way of joining can multiply the work, so only the
+   * penalty for homes is added then.
+   */
   private Order extend(Order order, Part part) {
     int inputs = order.inputs() | part.inputs();
     List<Part> parts = Cursors.concat(order.parts(), List.of(part));
@@ -277,6 +290,13 @@ final class JoinSearch {
                   new KeyLookup(indexed.orElseThrow(), List.of(), part.node()), context.store());
     }
 
+    /**
+     * The cost of finding the partners by an index from the gateway; infinite if no index serves. A
+     * request looks up the keys of 1,000 rows. An inverted index takes two requests for each row.
+     *
+     * @param outer the number of rows whose partners are looked up
+     * @param found the number of partners of all these rows
+     */
     private double indexCost(double outer, double found) {
       if (canLookUp) {
         IndexPath path = indexed.flatMap(TableScan::path).orElseThrow();

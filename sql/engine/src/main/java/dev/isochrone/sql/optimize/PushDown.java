@@ -195,7 +195,7 @@ final class PushDown {
   /**
    * Whether a join at the top of a chain gains by travelling: its partners are in the same
    * partition, or it drops more than half of the rows. The estimate for the right side is the
-   * number of partners of one row.
+   * number of partners of one row, so below 0.5 most rows have none.
    */
   private boolean isWorthIt(Join join) {
     return (join.right() instanceof KeyLookup lookup
@@ -203,7 +203,12 @@ final class PushDown {
         || estimates.rows(join.right()) < 0.5;
   }
 
-  /** Whether a chain only reads by a key. An ordinary scan then does the same with less delay. */
+  /**
+   * Whether a chain only reads by a key. An ordinary scan then does the same with less delay. The
+   * chain must be a scan by an index, with at most a filter above it. If that filter has no more
+   * conditions than the scan has values to look up, it is taken to repeat the lookup, and to drop
+   * no rows.
+   */
   private static boolean isPlainLookup(Node top) {
     Node bottom = top instanceof Filter filter ? filter.input() : top;
     return bottom instanceof TableScan scan
@@ -212,8 +217,13 @@ final class PushDown {
   }
 
   /**
-   * Whether a chain can take the node above it. It takes nothing after a {@link Reduction}, whose
-   * outputs the gateway must merge first.
+   * Whether a chain can take the node above it. It takes nothing after a {@link Reduction}: an
+   * aggregate, top N, {@code DISTINCT} or limit, whose partial outputs the gateway must merge
+   * first.
+   *
+   * <p>A join needs a right side that can run at the partitions, and a chain to which residency
+   * allows sending other rows. Any other node must work on each row alone, or be such a reduction,
+   * and the partitions must be able to evaluate its expressions.
    */
   private boolean canTake(Node chain, Node node) {
     if (Reduction.of(chain).isPresent()) {
@@ -253,7 +263,15 @@ final class PushDown {
     }
 
     /**
-     * Like {@code canRun(Node)}.
+     * Like {@code canRun(Node)}. It adds the node's outputs to {@code filled}.
+     *
+     * <p>A lookup can run if its partners are in the same partition as the chain's row. Otherwise
+     * it must become a broadcast, which has to be cheaper than the lookups, and must not read
+     * further homes.
+     *
+     * <p>A hash table is not broadcast in three cases: it has no keys and more than {@code
+     * CROSS_ROWS_MAX} rows; it is too large for a message; or it has more than {@code FEW_ROWS}
+     * rows, while the chain has so few that sending the chain's keys is better.
      *
      * @param canSendKeys whether a hash join could filter its scan by the chain's keys instead of a
      * broadcast. That is false for the hash table that replaces a lookup
@@ -293,6 +311,8 @@ final class PushDown {
       if (rows <= FEW_ROWS) {
         return true;
       }
+      // The lookups fetch one key and its partners for each row of the chain. The hash table scans
+      // all rows, and takes the share of them that meets the conditions on this table alone.
       double share =
           estimates.selectivity(JoinConditions.of(lookup.conditions(), scan.outputs()).local());
       double partners = rows / Math.min(rows, estimates.combinations(lookup.keyColumns()));
@@ -335,6 +355,11 @@ final class PushDown {
               || aggregate.calls().stream().allMatch(call -> Portable.is(call.call().routine())));
     }
 
+    /**
+     * Whether a scalar can be part of the chain. {@code Portable} says which types, functions and
+     * kinds of scalars another node understands. If the chain's table is distant, a value from the
+     * gateway must not come from any row, and no subquery may travel.
+     */
     private boolean canEvaluate(Scalar scalar) {
       // The gateway computes a value that depends on no row of the chain, and sends the result.
       if (Portable.isFolded(scalar, filled)) {

@@ -79,6 +79,10 @@ public class StoredContext implements Context {
         session, session.schema(), List.of(Schema.PUBLIC), Optional.of(table.object()));
   }
 
+  /**
+   * The default collation: that of the owner, or else that of this context's schema. Without an
+   * owner it is empty if the session's is, which is so during an upgrade, while all text is C.
+   */
   @Override
   public Optional<Collation> collation() {
     return owner
@@ -101,6 +105,11 @@ public class StoredContext implements Context {
     return searchPath;
   }
 
+  /**
+   * Finds a relation by its name in this context's schema and search path. The session resolves all
+   * else: other kinds of objects, OIDs that are written as numbers, and names beginning with {@code
+   * pg_} that no user's relation has, because these may be tables of the catalog.
+   */
   @Override
   public long oidOf(int regTypeOid, String name) {
     if (regTypeOid == Types.REGCLASS.oid() && !CharMatcher.inRange('0', '9').matchesAllOf(name)) {
@@ -122,6 +131,9 @@ public class StoredContext implements Context {
   public String nameOf(int regTypeOid, long oid) {
     Optional<SqlObject> owner = schema.objectWithOid((int) oid);
     if (regTypeOid == Types.REGTYPE.oid() && owner.isPresent()) {
+      // The OID belongs to a user's type or to an extension. The types of an extension are built
+      // in, and have names of their own. If the OID is not that of the type itself, it is that of
+      // its array type.
       Optional<Type> ofExtension =
           Types.withOid((int) oid).map(type -> type.element().orElse(type));
       return SqlObject.textOf(

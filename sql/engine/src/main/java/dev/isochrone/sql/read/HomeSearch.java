@@ -109,8 +109,11 @@ public record HomeSearch(
   }
 
   /**
-   * The homes of the rows that refer to these distinct parents. Under a deferred key, the children
-   * of an absent parent can be anywhere.
+   * The homes of the rows that refer to these distinct parents. It looks the parents up, and
+   * returns their homes. That is right only if the table is tied, and is read in the statement's
+   * snapshot, in which the parents are read too. Otherwise it returns all homes. It does so too if
+   * a parent is absent, because under a deferred key the children of an absent parent can be
+   * anywhere.
    */
   private List<String> ofChildren(List<Object> parents) {
     return Reference.ofHomes(context.schema(), table)
@@ -152,7 +155,7 @@ public record HomeSearch(
   /**
    * The homes that can have the relatives of rows in these homes: all rows to which {@link
    * Reference#ofHomes} ties them. That is all homes while the transaction has a child without a
-   * parent.
+   * parent; {@code Strays.awaited} has the missing parents.
    */
   public List<String> ofRelatives(List<String> homes) {
     Strays strays = context.workspace().strays();
@@ -168,7 +171,10 @@ public record HomeSearch(
     return canLocate(lookup) && locate(lookup.in(homes)).size() == lookup.prefixes().size();
   }
 
-  /** The home of each row of a lookup. */
+  /**
+   * The home of each row of a lookup. It needs only the rows' keys, so a concurrent update of these
+   * rows is no conflict.
+   */
   private List<String> locate(Lookup lookup) {
     return transaction
         .statement()
@@ -176,6 +182,11 @@ public record HomeSearch(
             Streams.stream(reader.find(table, lookup, Guard.NONE)).map(HomeKeys::homeOf).toList());
   }
 
+  /**
+   * Whether the transaction can find out the homes of a lookup's rows. The table must be read in
+   * the statement's snapshot, so that the homes agree with the other reads. The caller must be
+   * allowed to read the table, and the index must not be newer than the snapshot.
+   */
   private boolean canLocate(Lookup lookup) {
     return transaction.snapshot().covers(table.spec())
         && context.store().canRead(table.spec())
@@ -206,6 +217,8 @@ public record HomeSearch(
     search.add(near);
     if (!search.missing.isEmpty()) {
       List<String> far = inCopy(search.rest());
+      // The statement is worth forwarding only if no row was near. The listener may then end it
+      // here.
       search.ask(search.rest().in(search.found.isEmpty() ? report(far, listener) : far));
     }
     if (!search.missing.isEmpty()) {
@@ -251,7 +264,10 @@ public record HomeSearch(
   }
 
   /**
-   * The far homes under which the local copy has rows of a unique lookup. The copy may be behind.
+   * The far homes under which the local copy has rows of a unique lookup. The copy may be behind,
+   * so the result is only a hint, and having none is always safe. There is none if no other
+   * transaction can write the table (as with a new or temporary one), this region has no copy, the
+   * caller may not read the table, or the read fails.
    */
   private List<String> inCopy(Lookup lookup) {
     TableSpec spec = TableReader.spec(lookup.index());
@@ -302,6 +318,10 @@ public record HomeSearch(
       add(reader.find(table, step, guard));
     }
 
+    /**
+     * Keeps the rows whose prefixes are still missing. A later step may find a row again, under any
+     * home, so the keys are compared without their homes.
+     */
     void add(Iterator<@Nullable Object[]> rows) {
       while (rows.hasNext()) {
         @Nullable Object[] row = rows.next();

@@ -73,12 +73,16 @@ public record RowLocker(SqlTransaction transaction, Table table) {
     for (int i = 0; i < keys.size(); i++) {
       LockedRow row = locked.get(i);
       newest.add(row.isSkipped() ? Optional.empty() : decode(keys.get(i), row));
+      // mayHaveMoved says that an update may have changed the key of a row here since the
+      // statement's read. If the row is then missing or different, the statement's row may live on
+      // under another key, and only a new run finds it.
       if (row.mayHaveMoved()
           && wait != LockWait.SKIP_LOCKED
           && !Arrays.equals(found.get(i), newest.get(i).orElse(null))) {
         throw changed();
       }
     }
+    // PostgreSQL holds no lock on a row that is gone.
     giveBack(keys, locked, row -> row.document().isEmpty());
     return newest;
   }
@@ -96,6 +100,11 @@ public record RowLocker(SqlTransaction transaction, Table table) {
 
   /**
    * Locks the row with a key without reading it first, which saves a request.
+   *
+   * <p>It must not wait for a row that turns out to be absent or unwanted, because PostgreSQL would
+   * not. So if it can give locks back, the first request waits only if any row is wanted, and then
+   * only for a row that exists. That request returns the row even if it skips the lock. If the row
+   * is wanted and was skipped, a second request locks it in the caller's way.
    *
    * @param isAnyWanted whether the key is the only condition, so that it can wait for an unread row
    * @return a list with the result of {@link #lockFound} for that row. The list is empty if the
@@ -153,10 +162,11 @@ public record RowLocker(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Strengthens the locks of rows whose unique columns change. That must wait for the transactions
-   * that have written children of a row, rows which refer to it by a foreign key. Those may still
-   * update the row, so this method gives up the weaker lock before it waits. It fails with 40001 if
-   * a row has changed meanwhile.
+   * Strengthens the locks of rows whose unique columns change. The stronger lock must wait for the
+   * transactions that have written children of a row, which refer to it by a foreign key. Such a
+   * transaction may go on to update the row itself, and would then wait for the weaker lock: a
+   * deadlock. So this method gives up the weaker lock before it waits. It fails with 40001 if a row
+   * has changed meanwhile.
    */
   public void lockKeys(List<@Nullable Object[]> lockedRows) {
     List<Key> keys = Lists.transform(lockedRows, RowCodec::keyOf);
@@ -210,7 +220,9 @@ public record RowLocker(SqlTransaction transaction, Table table) {
 
   /**
    * Locks stored keys. A global table stores each row under every home, as keys that this class
-   * calls its <b>replicas</b>, and an exclusive mode locks all these keys.
+   * calls its <b>replicas</b>. An exclusive mode, which is one that waits for itself, locks all
+   * these keys. {@code NOWAIT} fails only for a row that exists, because PostgreSQL has no lock on
+   * any other key.
    */
   public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait wait) {
     if (keys.isEmpty()) {

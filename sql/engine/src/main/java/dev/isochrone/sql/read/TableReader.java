@@ -111,6 +111,9 @@ public final class TableReader {
     if (lookup.prefixes().isEmpty()) {
       return Collections.emptyIterator();
     } else if (table.locality().isPresent() && lookup.homes().isEmpty()) {
+      // The lookup has no homes yet. A unique lookup in a by-row table asks the near home first,
+      // and the others only for values that it has not found. Any other lookup gets all homes in
+      // which it can find rows.
       HomeSearch search = homesOf(table);
       return search.isLocalFirst(lookup)
           ? inBatches(lookup.prefixes().iterator(), some -> search.find(lookup.with(some), guard))
@@ -120,6 +123,9 @@ public final class TableReader {
     int length = lookup.prefixes().get(0).size();
     boolean isNarrowed =
         length > 0 || lookup.from().isPresent() || lookup.to().isPresent() || index.isPartial();
+    // Scan the table if the index is of no use: it is newer than the snapshot, the prefixes have
+    // fewer columns than a lookup in it needs (prefixMin), or the lookup excludes no row. A partial
+    // index excludes rows even without a value or bound.
     if (!canUse(index, transaction) || length < index.prefixMin() || !isNarrowed) {
       return scan(table, homeRanges(table, lookup.homes()), guard);
     } else if (index.isInverted()) {
@@ -195,6 +201,8 @@ public final class TableReader {
         lookup.index().isKey()
             ? (table.locality().isPresent() ? 1 : 0)
             : lookup.index().entries().skipped();
+    // LookupRanges returns the range of all keys if a bound is too long for a key. That range is
+    // not in the index's order if other components precede the index's own.
     if (skipped > 0 && ranges.contains(ScanRange.ALL)) {
       return Optional.empty();
     }
@@ -250,7 +258,11 @@ public final class TableReader {
     return homes;
   }
 
-  /** The ranges of the rows in some of the {@link Table#homes}. */
+  /**
+   * The ranges of the rows in some of the {@link Table#homes}. If these are all of them, a single
+   * range of all keys does the same. That does not hold for a global table, which stores each row
+   * under every home.
+   */
   public static List<ScanRange> homeRanges(Table table, List<String> homes) {
     return (!table.isGlobal()
             && homes.containsAll(table.homes())
@@ -274,6 +286,9 @@ public final class TableReader {
   }
 
   private Iterator<@Nullable Object[]> findByEntries(Table table, Lookup lookup, Guard guard) {
+    // A guess is tried if the lookup has exactly one key in a unique index (one prefix, in at most
+    // one home), and must get the row anyway, because it is not covered. Reads with a guard, and
+    // lookups of claims, always read the entry itself.
     if (guard == Guard.NONE
         && lookup.prefixes().size() == 1
         && lookup.homes().size() < 2
@@ -354,7 +369,13 @@ public final class TableReader {
         .collect(Collectors.toSet());
   }
 
-  /** Whether a row is indexed under this key. If not, an entry that names it is left over. */
+  /**
+   * Whether a row is indexed under this key. If not, an entry that names it is left over.
+   *
+   * <p>In a deferrable unique index, a row has a <b>provisional</b> entry while another row still
+   * has the unique entry of its values. That entry ends with the row's key, so the row's own entry
+   * is converted to this form for the comparison.
+   */
   public static boolean hasEntry(Index index, @Nullable Object[] row, Key entry) {
     return index
         .allEntries(row, () -> {})
@@ -372,6 +393,9 @@ public final class TableReader {
       return existing(codec.spec(), lookup.keys(), guard, () -> Row::new);
     }
     List<ScanRange> ranges = LookupRanges.of(lookup);
+    // LookupRanges returns the range of all keys if a bound is too long for a key. With a locality,
+    // that range also has the claims, and the entries that a global table repeats under its other
+    // homes. So read only all entries of the lookup's homes.
     if (!lookup.homes().isEmpty()
         && ranges.contains(ScanRange.ALL)) { // That has claims and replicas.
       ranges = LookupRanges.of(Lookup.of(index, List.of(List.of())).in(lookup.homes()));

@@ -81,6 +81,11 @@ public final class Arrivals {
     return ImmutableList.copyOf(Traverser.forGraph(this::needsOf).breadthFirst(wanted));
   }
 
+  /**
+   * What must arrive together with an object: its partitions; the sequences and tables of index
+   * entries that it owns, unless their column or index does not come back; and the objects on which
+   * it depends, unless they are live.
+   */
   private List<SqlObject> needsOf(SqlObject object) {
     Dependencies graph = saved.dependencies();
     return Streams.concat(
@@ -94,8 +99,9 @@ public final class Arrivals {
   }
 
   /**
-   * Whether {@code owned} has the entries of an index that can't come back, because its texts name
-   * an object, such as a type, that is gone, or a function that has changed.
+   * Whether {@code owned} has the entries of an index that can't come back, because the index's
+   * texts name an object, such as a type, that is gone, or a function that has changed. The OID of
+   * an index is that of its table plus its number among the table's parts.
    */
   private boolean lacksType(SqlObject owner, SqlObject owned) {
     Dependencies graph = saved.dependencies();
@@ -110,9 +116,14 @@ public final class Arrivals {
   }
 
   /**
-   * Whether an index names a function that has changed, so that its saved entries may be wrong. The
-   * key of that name ends with a hash of the function's sources. So the function has changed if the
-   * table has stored another hash, or if its live form differs from the saved one.
+   * Whether an index names a function that has changed, so that its saved entries may be wrong. In
+   * {@code namedIds}, the key of such a name ends with {@code #} and a hash of the function's
+   * sources. {@code name.key()} has the hash of the function in the saved schema.
+   *
+   * <p>The function can have changed in two periods. If the table has stored the same key with
+   * another hash, the function changed between the storing of the table's definition and the saved
+   * schema, for example while the table was dropped. If the function's live form differs from the
+   * saved one, it has changed since.
    */
   private boolean computesOtherEntries(SqlObject table, Dependencies.Name name) {
     String withoutHash = name.key().replaceFirst("#-?[0-9]+$", "#");
@@ -150,9 +161,12 @@ public final class Arrivals {
       return live.role(object.name()).isPresent();
     } else if ((body instanceof ObjectDefinition.DatabaseState && database.object().isEmpty())
         || (body instanceof ObjectDefinition.Namespace && object.schema().equals(Schema.PUBLIC))) {
-      // It holds the privileges of something that always exists.
+      // The default database and the schema public always exist. Their objects only hold properties
+      // such as privileges, so a live object with the same stored name counts.
       return live.object(object.spec().name()).isPresent();
     } else if (object.definition().body() instanceof ObjectDefinition.DatabaseState state) {
+      // The saved state of a dropped database only reserves its name, so any live database of that
+      // name counts. A saved database that exists needs a live one that exists.
       return live.database(database.name())
           .filter(found -> found.exists() || state.isDropped())
           .isPresent();
@@ -196,6 +210,8 @@ public final class Arrivals {
           .map(UserFunction::object)
           .findAny();
     }
+    // An id identifies neither a table without a definition, whose id is 0, nor a copy, which has
+    // the id of its original. These two are found by their stored name and OID.
     return object.id() == 0 || object.isCopy()
         ? live.object(object.spec().name()).filter(found -> found.oid() == object.oid())
         : live.object(object.id())
@@ -224,8 +240,16 @@ public final class Arrivals {
   }
 
   /**
-   * The names of roles that get none of their saved rights: the role has been dropped since the
-   * save, or the name now means a newer role.
+   * The names of roles that get none of their saved rights. A role is identified by its name and
+   * its time of creation. There are two cases:
+   *
+   * <ul>
+   * <li>The live role of that name was created after the save, so it is another role.
+   * <li>{@code CREATE ROLE} had made the saved role ({@code isDeclared}), the cluster no longer has
+   * that very role, and it is not among the arrivals.
+   * </ul>
+   *
+   * <p>If {@code savedAt} is MAX, roles go by name, and neither case applies.
    */
   private Set<String> findFormerRoles(Collection<SqlObject> arriving) {
     Set<String> names = new TreeSet<>();
@@ -263,6 +287,10 @@ public final class Arrivals {
     /** The definitions with their new names, by their saved OIDs. */
     private final Map<Integer, ObjectDefinition> renamed = new HashMap<>();
 
+    /**
+     * The SQL names in use, each as database, schema and name: those of live relations and types,
+     * and those that arrivals have chosen.
+     */
     private final Set<List<String>> names = new HashSet<>();
     private final Set<TableName> storedNames = new HashSet<>();
     private final List<String> notes = new ArrayList<>();
@@ -324,6 +352,11 @@ public final class Arrivals {
           .flatMap(table -> begunSchema.object(table.name()));
     }
 
+    /**
+     * Gives an arrival the id that a stored definition already uses for it. Does nothing if the
+     * object is no arrival. Throws if a live object has taken that id meanwhile, because the stored
+     * definition would then refer to the live object.
+     */
     private void keepId(long savedId, long storedId) {
       if (ids.replace(savedId, storedId) != null && live.object(storedId).isPresent()) {
         throw SqlState.DUPLICATE_TABLE.error(
@@ -332,6 +365,11 @@ public final class Arrivals {
       }
     }
 
+    /**
+     * Chooses an arrival's stored name, its SQL name and its id. What an interrupted restore has
+     * already stored is kept. Only relations and types need a free SQL name. A copy gets no entry
+     * in {@code ids}, because its id is that of its original.
+     */
     private void chooseNames(SqlObject object) {
       TableName old = object.spec().name();
       Optional<TableSpec> created = Optional.ofNullable(begun.get(object.spec().id()));
@@ -375,6 +413,10 @@ public final class Arrivals {
       return name;
     }
 
+    /**
+     * The wanted id if no live object has it, and otherwise a hash of it. The lowest bit of the
+     * hash is set, because the id 0 means that there is no definition.
+     */
     private long freeId(long wanted) {
       long id = wanted;
       while (live.object(id).isPresent()) {
@@ -383,6 +425,11 @@ public final class Arrivals {
       return id;
     }
 
+    /**
+     * The id by which the arrivals refer to a saved object. An arrival has its chosen id. A
+     * function that does not arrive has the id of its live form, which may have been found by its
+     * signature. Any other id stays.
+     */
     private long newId(long id) {
       return ids.getOrDefault(
           id,
@@ -410,6 +457,8 @@ public final class Arrivals {
         definition = withoutRole(definition, role);
       }
       if (saved.databaseOf(object.spec().name()).object().isEmpty()) {
+        // The object is of the default database. It keeps its own default collation, but that
+        // collation must not become the default of the live database.
         definition = live.in(Database.DEFAULT).admit(definition);
       }
       if (object.isCopy()) { // The name of its original marks it as a copy.
@@ -517,7 +566,8 @@ public final class Arrivals {
 
     /**
      * Gives the indexes free names, and removes the triggers and foreign keys that lack their
-     * targets.
+     * targets. A foreign key stays valid only if its parent arrives too, and {@code keepsHomes}
+     * holds. A live parent may have lost rows since the save. The parts of a copy stay as they are.
      */
     private TableDefinition fitParts(SqlObject object, TableDefinition body) {
       TableDefinition next = body;
@@ -574,9 +624,10 @@ public final class Arrivals {
     }
 
     /**
-     * Whether the saved rows are certainly in the homes of this key's parents. If the {@code
-     * home_of} column has a second key whose parent does not arrive, the rows can be with that
-     * key's parents instead.
+     * Whether the saved rows are certainly in the homes of this key's parents. A valid key of the
+     * {@code home_of} column, which gives each row the home of its parent, promises that. If that
+     * column has a second key whose parent does not arrive, the rows can be with the second key's
+     * parents instead. True for a key of other columns, which promises nothing about homes.
      */
     private boolean keepsHomes(TableDefinition body, Part.ForeignKey key) {
       return body.locality()

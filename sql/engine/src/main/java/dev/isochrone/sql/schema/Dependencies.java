@@ -73,8 +73,10 @@ public final class Dependencies {
   }
 
   /**
-   * At least the objects that depend on a target. The owner of each candidate is included, because
-   * the query of a materialized view is in its hidden table.
+   * At least the objects that depend on a target: all objects in it if it is a schema, and all
+   * objects of its database if it is an add-on. For any other target, these are the objects that
+   * refer to its id, or mention its SQL name or its stored name. The owner of each of those is
+   * included, because the query of a materialized view is in its hidden table.
    */
   private Stream<SqlObject> possibleUsers(SqlObject target) {
     TableName stored = target.spec().name();
@@ -127,12 +129,14 @@ public final class Dependencies {
     if (!(object.definition().body() instanceof ObjectDefinition.DatabaseState)) {
       add.to(Kind.MEMBER, 0, own.database().object());
     }
+    // A schema does not depend on itself.
     add.to(
         Kind.MEMBER,
         0,
         own.namespace(object.schema())
             .flatMap(Schema.Namespace::object)
             .filter(holder -> holder.oid() != object.oid()));
+    // The definition of a copy names the owner of its original, which does not own the copy.
     add.to(
         Kind.OWNED,
         0,
@@ -203,7 +207,12 @@ public final class Dependencies {
         : List.of();
   }
 
-  /** What the servers, which can't read a definition, must know of an object's dependencies. */
+  /**
+   * What the servers, which can't read a definition, must know of an object's dependencies. For a
+   * table with rows, these are its <b>parents</b>: the tables to which its foreign keys refer, and
+   * those that its query reads if it is a materialized view. For a sequence or the entries of an
+   * index, it is the owner. Any other object, including a partitioned table, has no rows.
+   */
   public Links linksOf(SqlObject object) {
     Optional<TableName> owner =
         object.definition().owner().flatMap(schema::object).map(table -> table.spec().name());
@@ -307,6 +316,10 @@ public final class Dependencies {
    * exists any more, the names with stored ids are returned, without objects. A view's definition
    * already lists the exact user-defined functions that it calls, so for a view this returns only a
    * function of an extension.
+   *
+   * <p>The key of each name has the call and the stored name of one overload. For an index, it ends
+   * with a hash of the function's sources. An undrop or restore learns from that hash whether the
+   * function has changed, so that the saved entries may be wrong.
    */
   private Stream<Name> functionNames(
       SqlObject user, Kind kind, int number, Mention call, List<String> path) {
@@ -336,6 +349,11 @@ public final class Dependencies {
         : present.stream();
   }
 
+  /**
+   * The objects in one schema that a call may mean: users' functions, and the extension that has a
+   * function of that name. A built-in function hides the users' functions, unless the call names
+   * their schema.
+   */
   private static Stream<SqlObject> overloads(Schema schema, Mention call, String inSchema) {
     QualifiedName name = call.name();
     return Stream.concat(
@@ -360,6 +378,10 @@ public final class Dependencies {
     return new Name(kind, number, mention.kind() + " " + name, holder);
   }
 
+  /**
+   * The OID of the user's object that a mention means in one schema. A built-in type or collation
+   * hides a user's one of the same name, unless the mention names the schema.
+   */
   private static Optional<Integer> oidOf(Schema schema, Mention mention, String inSchema) {
     String name = mention.name().name();
     return switch (mention.kind()) {

@@ -64,6 +64,7 @@ public final class RowCodec {
               column.field(),
               column.missing()));
     }
+    // The last element of a row is its whole key. That form ignores the type and the field.
     sources.add(new ColumnReader.Source(Types.BOOL, Form.ROW_KEY, -1, "", Value.Null.NULL));
     this.layout =
         new FieldLayout(
@@ -75,6 +76,11 @@ public final class RowCodec {
         sources.stream().map(ColumnReader.Source::field).mapToInt(layout::positionOf).toArray();
   }
 
+  /**
+   * The form of a column. One without a field name shows the whole document. A {@code jsonb} column
+   * is a {@code JSON_FIELD} if the stored table declares its field with another type than a string,
+   * such as a list or map.
+   */
   private Form form(TableSpec spec, int position) {
     SqlColumn column = columns.get(position);
     if (keyColumns.contains(position)) {

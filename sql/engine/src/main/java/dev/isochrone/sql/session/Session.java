@@ -263,7 +263,11 @@ public final class Session implements AutoCloseable {
 
   /**
    * Takes the table locks of a statement that is about to run, before the client learns its
-   * columns. A migration that holds them may change these columns.
+   * columns. A migration that holds the locks may change these columns.
+   *
+   * <p>It does nothing if the statement returns no columns, needs no locks, or may read the past or
+   * a copy: with {@code AS OF}, or at a read level that is not surely strong. A failure or a long
+   * wait counts in the statement's statistics, and a failure also counts as a call.
    */
   private void lockBeforeDescribing(Prepared prepared) {
     if (prepared.columns().isEmpty()
@@ -370,6 +374,8 @@ public final class Session implements AutoCloseable {
     }
     lockBeforeDescribing(prepared);
     prepared.fixColumns();
+    // As in PostgreSQL, FETCH in a simple query returns rows in the format of its cursor, which can
+    // be binary.
     Formats formats =
         prepared.parsed().statement() instanceof Control.Fetch fetch
             ? portals.get(fetch.cursor()).formats()
@@ -399,6 +405,7 @@ public final class Session implements AutoCloseable {
     Parsed parsed = portal.prepared().parsed();
     enter(Optional.of(parsed.statement()));
     transactions.onStatement(isLast);
+    // A portal that has begun earlier has already given rows away, so it can't run again.
     isRepeatable &= !portal.isStarted() && isUndoneByRollback(parsed.statement());
     report("active", Optional.of(context.statementStart()), parsed.shape());
     long calls = portal.isStarted() ? 0 : 1;
@@ -410,7 +417,8 @@ public final class Session implements AutoCloseable {
     OptionalLong rows = OptionalLong.empty();
     try {
       // Waits if the role or database is at its limit of running statements. Ending a transaction
-      // never waits, nor does a session whose locks the running statements may be waiting for.
+      // never waits, nor does a superuser. Neither does a session that holds locks for which the
+      // running statements may be waiting, because both sides would then wait for each other.
       if (context.budget().limitsStatements()
           && !isExit(parsed.statement())
           && !context.mayBeAwaited()
@@ -445,6 +453,12 @@ public final class Session implements AutoCloseable {
     return requireNonNullElse(Longs.tryParse(tag.substring(tag.lastIndexOf(' ') + 1)), 0L);
   }
 
+  /**
+   * Starts or continues a portal, and sends up to {@code rowsMax} rows. {@code portals.settle}
+   * counts the memory of the open portals against the session's budget, and throws if there is no
+   * room. It is left out after a statement that ends a transaction or returns to a savepoint, so
+   * that such a statement can't fail for lack of memory.
+   */
   private Optional<String> run(Portal portal, long rowsMax, boolean isLast) {
     if (!portal.isStarted()) {
       portal.start(
@@ -477,7 +491,9 @@ public final class Session implements AutoCloseable {
 
   /**
    * Whether a rollback undoes all effects of a statement, so that its request can run again. That
-   * holds for queries, writes, transactional DDL, and a few control statements.
+   * holds for queries and writes, for {@code TRUNCATE} and transactional DDL, and among the control
+   * statements only for {@code SET}, {@code SHOW}, {@code EXECUTE} and those about notification
+   * channels.
    */
   private boolean isUndoneByRollback(Statement statement) {
     return statement instanceof Control
@@ -532,7 +548,18 @@ public final class Session implements AutoCloseable {
     transactions.fail();
   }
 
-  /** Undoes the request if it failed by a conflict and can run again. Otherwise does nothing. */
+  /**
+   * Undoes the request if it failed by a conflict and can run again. Otherwise does nothing, and
+   * returns false. All of this must hold:
+   *
+   * <ul>
+   * <li>Another run may succeed after this error, and the request has runs left.
+   * <li>The request began outside a transaction, and a rollback undoes all that it has done.
+   * <li>No other node has run and committed a statement of it.
+   * <li>It has released no lock of the session, which another session may have by now. This test
+   * comes last, because it also gives back the session's locks that the request has taken.
+   * </ul>
+   */
   public boolean prepareRepeat(SqlException error) {
     if (!repeats.mayPass(error)
         || !isRepeatable

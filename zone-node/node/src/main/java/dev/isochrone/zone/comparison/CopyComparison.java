@@ -125,6 +125,8 @@ final class CopyComparison {
       throws RefusedException {
     List<SlotSpan> parts = span.split(RowSource.RANGES_MAX);
     List<StoredKeyRange> ranges = parts.stream().map(SlotSpan::keys).toList();
+    // The copy digests all that it has, and reports its frontier. The home then digests only the
+    // versions up to that frontier, so that changes on their way make no difference.
     Digests copies = copy.digests(ranges, HlcTimestamp.MAX).orThrow();
     Digests homes =
         home.digests(ranges.subList(0, copies.ranges().size()), copies.frontier()).orThrow();
@@ -184,11 +186,14 @@ final class CopyComparison {
     if (atHome.isDeleted() && atCopy.isDeleted()) {
       return; // Regions may forget deleted rows at different times.
     }
+    // `otherHome` is the writer of a version if that is not the compared home. Such a version is
+    // normally left to its writer's own comparison.
     if ((atHome.isNewerThan(atCopy) ? atHome : atCopy).otherHome().isPresent()
         && !missesDeletion(atHome, atCopy, copies)) {
       // The row has moved, so its newest version is from another home.
       return; // That home compares the row.
     }
+    // Only the summaries of multi-master rows have siblings.
     boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
     Optional<Kind> difference =
         hasHome
@@ -199,8 +204,9 @@ final class CopyComparison {
 
   /**
    * Whether the copy lacks a deletion that a later home of the row has written, although the copy's
-   * frontier covers it. That home's own comparison can't find this, because digests leave out
-   * deleted rows.
+   * frontier of that later home covers the deletion. The later home's own comparison can't find
+   * this, because digests leave out deleted rows. So this comparison reports it, although the
+   * version is another home's.
    */
   private static boolean missesDeletion(RowSummary atHome, RowSummary atCopy, RowList copies) {
     return atHome.isDeleted()
@@ -211,7 +217,11 @@ final class CopyComparison {
             .isPresent();
   }
 
-  /** What is wrong with the copy of a row, if changes on their way can't explain it. */
+  /**
+   * What is wrong with the copy of a row, if changes on their way can't explain it. If the home is
+   * ahead, the copy may lack a version above the copy's frontier. If the copy is ahead, the version
+   * may have been written after the home made its list, and is then above the home's frontier.
+   */
   private static Optional<Kind> difference(
       RowSummary atHome, RowSummary atCopy, HlcTimestamp homeFrontier, HlcTimestamp copyFrontier) {
     if (atHome.isNewerThan(atCopy)) {

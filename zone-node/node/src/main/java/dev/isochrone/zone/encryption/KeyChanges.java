@@ -122,7 +122,11 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
     });
   }
 
-  /** Removes the keys that are older than all that any node's disk may need. */
+  /**
+   * Removes the keys that are older than all that any node's disk may need. Each node reports the
+   * oldest key under which its disk may have bytes, and the primary key always stays. No node may
+   * be left out, because a node that does not answer may need any key.
+   */
   public CompletableFuture<Outcome<Long>> retire() {
     return withKeys(now ->
         then(
@@ -153,6 +157,10 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
             () -> refused(notReady("the region has no keys; see 'isochrone encryption enable'")));
   }
 
+  /**
+   * Stores the next version of the keys, once the nodes have the present version and have shown
+   * that they can unwrap the next one.
+   */
   private CompletableFuture<Outcome<Long>> store(RegionKeys next, Set<String> without) {
     return then(
         survey(Optional.of(next), next.version() - 1, without), states -> servers.store(next));

@@ -165,12 +165,15 @@ final class ReplicaFeed {
     }
     findWriters();
     for (Departure departure : rows.directory().departures()) {
+      // A departure that is not pending is complete: the region is no longer in the directory, and
+      // the loop below does not search it.
       if (!departure.isPending()) {
         searchRemoved(departure).ifPresent(reach -> reaches.put(departure.origin(), reach));
       }
     }
-    // No region goes beyond what the removed regions have returned. A patch in an open table is
-    // read in two passes over the same period, so no region goes beyond the present pass either.
+    // No region's reach goes beyond the end of the search of a removed region, so that the changes
+    // of removed regions are returned first. A patch in an open table is read in two passes over
+    // the same period, so no reach goes beyond the end of the present pass either.
     FeedPosition end =
         reaches.values().stream()
             .map(Reach::bound)
@@ -210,8 +213,10 @@ final class ReplicaFeed {
     Origin origin = removal.origin();
     FeedPosition known = query.token().positions().get(origin);
     FeedPosition after = known == null ? position(rows.region()) : known;
-    // The surviving regions relay a lost region's versions to each other, so these can be later
-    // than that region's frontier.
+    // Normally no change that has arrived is later than the greatest frontier of the region's
+    // partitions. But the surviving regions relay a lost region's versions to each other, and these
+    // can be later, so that search has no such end. Changes after lastShown belong to a patch that
+    // is not published yet.
     HlcTimestamp last =
         rows.patches()
             .lastShown()
@@ -229,10 +234,20 @@ final class ReplicaFeed {
   }
 
   /**
-   * Refuses for now if the replica may lack changes or rows, or disagrees with the directory. That
-   * is the case after a start or a loss of its log, in a split or merge, while the directory is
-   * older than the log's freeze, while the last changes of a removed region are missing, and if the
-   * table is dropped.
+   * Refuses for now if the replica may lack changes or rows, or disagrees with the directory. In
+   * the order of the conditions:
+   *
+   * <ul>
+   * <li>Its log has lost changes, or has just started and asks its peers whether it has.
+   * <li>It is a follower, and its disks may lack writes that another region has. A leader goes on,
+   * with MIN as its own frontier.
+   * <li>It is the child of a split, and still copies its rows.
+   * <li>It has other slots than the layout says, as in a split or merge.
+   * <li>The directory is older than a freeze that the log has made or heard of.
+   * <li>Its log has not reached the removal of a region, whose last changes may be missing.
+   * <li>The table is dropped.
+   * <li>It may lack rows that a departure or relocation hands over to this region.
+   * </ul>
    */
   private void requireSettled(PartitionMetadata state) throws RefusedException {
     List<SlotRange> slots = rows.layout().partition(query.partition()).slots();
@@ -252,14 +267,24 @@ final class ReplicaFeed {
    * Checks a feed during a failover. Until the failed region has delivered its last writes, only
    * its heir knows which of them count. So any other region refuses, and names the heir.
    *
-   * <p>The heir ends the feed if the token is from before the failover, and the consumer may have
-   * read changes of the failed region that the heir lacks. A consumer that only listens for
-   * notifications may continue.
+   * <p>The heir ends the feed if all of this holds:
+   *
+   * <ul>
+   * <li>The token is from before the failover, so no earlier page has made this check.
+   * <li>The consumer may have read the failed region beyond the heir's frontier, and so may have
+   * changes that the heir lacks.
+   * <li>The token does not note that region as safe, which means that its loss takes away nothing
+   * that the consumer has read.
+   * <li>The table is no queue of notifications. A consumer that only listens for notifications may
+   * continue.
+   * </ul>
    */
   private void requireNothingLost() throws RefusedException {
     SortedSet<Region> heirs = new TreeSet<>();
     SortedSet<Region> failed = new TreeSet<>();
     for (Home home : rows.homes()) {
+      // `former` lost the rows at this home version. The move is forced if it is part of a failover
+      // that has not ended. The freeze of that version follows the region's last writes.
       home.former()
           .forEach((former, version) -> {
             if (rows.homeVersions().isForced(former, version) && !hasFreeze(former, version)) {
@@ -314,6 +339,8 @@ final class ReplicaFeed {
     Set<Region> homes = Sets.union(Set.of(home.region()), home.former().keySet());
     for (Region writer : writersOfHome) {
       if (!writer.equals(home.region())) {
+        // A former home may still have versions on their way, with any time after its frontier. The
+        // later changes of all homes may be based on these versions.
         waitAfter(frontier(writer), homes);
       }
       // The consumer has read this writer further than this replica has, so it may have got an
@@ -324,7 +351,10 @@ final class ReplicaFeed {
         waitAfter(HlcTimestamp.MIN, Sets.difference(homes, Set.of(writer)));
       }
     }
-    // The rows may have returned to their home, whose earlier versions then come first.
+    // The rows may have returned to their home, as in a move from A to B and back to A. A's earlier
+    // versions then come before B's. They have all arrived once A's freeze for each move has. Until
+    // then, the former homes wait at A's frontier. If A is this region, its versions are here
+    // already.
     if (!home.region().equals(rows.region())
         && home.former().values().stream()
             .anyMatch(version -> !hasFreeze(home.region(), version))) {
@@ -337,6 +367,10 @@ final class ReplicaFeed {
     return position(region).time().min(query.token().lastChange());
   }
 
+  /**
+   * Whether this replica has got the freeze of this home version from all partitions of a region,
+   * and with it all changes that the region made before.
+   */
   private boolean hasFreeze(Region region, int version) {
     return OriginFrontier.receivedFreeze(metadata.parts(), originOf(region)) >= version;
   }
@@ -349,6 +383,15 @@ final class ReplicaFeed {
    * Adds the next changes of a region, as the table in the class comment says. The search ends at
    * {@code last}. If it finds everything up to there, the part covers the region up to {@code
    * bound}, which may be later.
+   *
+   * <p>For a writer, both times end at its frontier. Any other region adds no changes, so only
+   * {@code waitsAfter} limits its {@code bound}. Unless that region is failed over, its {@code
+   * last} is at most the greatest frontier of its partitions, because no change that has arrived is
+   * later.
+   *
+   * <p>The reach also has a frontier, up to which the token may advance without a change. The
+   * frontier of a failed-over region stands still, so the least frontier of the writers takes its
+   * place if that is later.
    */
   private Reach search(RegionEntry entry) throws RefusedException {
     Region region = entry.region();

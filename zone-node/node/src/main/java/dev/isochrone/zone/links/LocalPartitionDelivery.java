@@ -75,6 +75,11 @@ public record LocalPartitionDelivery(
    */
   private record Progress(
       SortedMap<OriginPartition, Cursor> cursors, HlcTimestamp promise, boolean hasRestarted) {
+    /**
+     * The answer to one advance or query. A query also learns whether the disk may be an older one,
+     * and an advance with a batch learns the promise. A sending partition that has merged into
+     * another one is refused.
+     */
     Outcome<Inbox.Applied> answer(Advance advance) {
       Cursor cursor = cursors.getOrDefault(advance.sender(), Cursor.NONE);
       return cursor.isMerged()
@@ -171,10 +176,11 @@ public record LocalPartitionDelivery(
   }
 
   /**
-   * Joins the progress of all partitions into one answer for each advance. Skips a partition whose
-   * progress equals that of an earlier one that answered all advances, because it would add
-   * nothing. A partition that is handing slots over refuses advances, but may still answer queries;
-   * see {@code findBeforeGive}.
+   * Joins the progress of all partitions into one answer for each advance, which says how far they
+   * all have come. Skips a partition whose progress equals that of an earlier one that answered all
+   * advances, because it would add nothing. A partition that is handing slots over refuses
+   * advances, but may still answer queries; see {@code findBeforeGive}. It is never skipped,
+   * because two such partitions have equal refusals, but can have different answers to queries.
    */
   private AdvanceAnswers answer(
       Map<Integer, Outcome<PartitionReplica>> found,
@@ -183,8 +189,9 @@ public record LocalPartitionDelivery(
     AdvanceAnswers answers = new AdvanceAnswers(advances.size());
     Origin origin = command.origin();
     @Nullable Outcome<Progress> answered = null;
-    // `answered` is the last progress that was added for all advances. That holds for a "plain"
-    // partition: one without rows in any of the advances.
+    // `answered` is the last progress that was added for all advances. An advance can leave out a
+    // partition that has rows in its batch. So only a "plain" partition, one without rows in any of
+    // the advances, is sure to have answered all of them.
     for (Map.Entry<Integer, Outcome<PartitionReplica>> each : found.entrySet()) {
       int partition = each.getKey();
       Outcome<Progress> progress =
@@ -281,8 +288,12 @@ public record LocalPartitionDelivery(
 
   /**
    * The time up to which no failover of the sender will revert its versions here: normally the
-   * sender's resolved timestamp. MIN if the sender is failed over, or may be, because the log has
-   * frozen a home version that the directory lacks. The failover's cut may then already be chosen.
+   * sender's resolved timestamp. MIN if the sender is failed over, or may be. It may be if the
+   * directory does not know the sender, or if the log has frozen a home version that the directory
+   * lacks. The failover's cut may then already be chosen, and lie before versions that arrive now.
+   *
+   * <p>{@code isForced} with the first home version holds for any failover of the sender that has
+   * not ended.
    */
   private HlcTimestamp promise(PartitionReplica replica, Origin sender) {
     PartitionMetadata metadata = replica.metadata();
@@ -306,6 +317,7 @@ public record LocalPartitionDelivery(
    */
   private Optional<Progress> findBeforeGive(int partition, Origin origin) {
     for (PartitionEntry entry : layout.entries()) {
+      // The giver is the partition itself, or one that is to give it slots.
       Optional<PartitionReplica> giver =
           replicas
               .find(entry.id())
@@ -314,6 +326,7 @@ public record LocalPartitionDelivery(
       if (giver.isPresent()) {
         PartitionReplica replica = replicas.find(partition).orElse(giver.get());
         SortedMap<OriginPartition, Cursor> lower = new TreeMap<>(cursors(giver.get()));
+        // The child of a split has no identity before it begins, and no cursors of its own.
         if (replica.metadata().identity().isPresent()) {
           lower.replaceAll(
               (sender, given) -> given.lower(cursors(replica).getOrDefault(sender, Cursor.NONE)));

@@ -197,6 +197,8 @@ public final class Moments {
               text(moment) + " is in the future; this node's time is " + text(clock.now()),
               Comparators.min(ahead, RETRY_AFTER_MAX)));
     }
+    // This refuses only moments before the table's window. A replica's own history can begin later,
+    // which its span tells.
     HlcTimestamp start = windowStart(table);
     return start.isAfter(moment) ? Optional.of(gone(start)) : Optional.empty();
   }
@@ -222,7 +224,12 @@ public final class Moments {
     return lastStep.apply(directory);
   }
 
-  /** The earliest time of a table that a replica serves, even if its disk has earlier ones. */
+  /**
+   * The earliest stored time of a table that a replica serves: the later of the beginning of its
+   * history, and of the table's window, even if the disk has earlier times. If the window begins
+   * while a patch was being written, a read of that moment needs the rows from before the patch, so
+   * the earlier time counts as the window's start.
+   */
   public HlcTimestamp floor(TableSpec table, PartitionReplica replica) {
     return replica
         .store()
@@ -231,6 +238,11 @@ public final class Moments {
         .max(new Visibility(table).storedAt(windowStart(table)).earliest());
   }
 
+  /**
+   * The earliest moment that can be read in a table. It is the present minus the table's window,
+   * but not before the table's last load, and not before the patches whose times the directory has
+   * forgotten.
+   */
   private HlcTimestamp windowStart(TableSpec table) {
     long millis = clock.now().millis() - table.attributes().history().toMillis();
     return HlcTimestamp.of(Math.max(0, millis), 0)
@@ -247,6 +259,8 @@ public final class Moments {
     // A patch appears all at once, at its publication, and not at the times of its versions.
     // Visibility translates between the stored times and those that readers see.
     Visibility visibility = new Visibility(table);
+    // Once a table is sealed, its patch may be published without this directory knowing it. So the
+    // safe time ends at the seal (knownUpTo).
     HlcTimestamp safe =
         checkPatchHidden(table, replica).isPresent()
             ? HlcTimestamp.MIN
@@ -256,8 +270,9 @@ public final class Moments {
   }
 
   /**
-   * The moment of a snapshot: the latest of the span. If the span is empty, as when a history has
-   * just begun, it is the present, for which the reader then waits.
+   * The moment of a snapshot: the latest of the span, its safe time. That does not work if there is
+   * no safe time, if the history begins after it, or if a cut hides it. The moment is then the
+   * present, but at least the floor and the end of each cut, and the reader waits for it.
    */
   public HlcTimestamp snapshot(Span span) {
     boolean isEmpty =
@@ -285,6 +300,7 @@ public final class Moments {
     if (polls == 0 || !moment.isAfter(span.get().safe())) {
       return CompletableFuture.completedFuture(null);
     }
+    // A moment in the future can't be closed yet; a later poll closes it.
     if (moment.isAfter(replica.metadata().time().closed()) && !moment.isAfter(clock.now())) {
       replica.closeTimestamp();
     }

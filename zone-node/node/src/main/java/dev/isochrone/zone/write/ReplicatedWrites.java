@@ -132,7 +132,12 @@ public final class ReplicatedWrites {
                     .formatted(concern, table.label(), names(writer, peers))));
   }
 
-  /** Waits until a version that the replica has applied meets the concern. */
+  /**
+   * Waits until a version that the replica has applied meets the concern. It takes four steps, and
+   * stops at the first refusal: it waits for enough of the row's other holders, for the standbys,
+   * and for the next holders if the holders are changing. Then it checks that this region was not
+   * failed over. This region has the write already, so it counts as one of the concern's regions.
+   */
   public CompletableFuture<Outcome<Version>> await(
       PartitionReplica replica,
       LocatedRow row,
@@ -172,8 +177,9 @@ public final class ReplicatedWrites {
     } else if (versions.counts(peer)) {
       return true;
     }
-    // Wait after all if the log has frozen a later home version, by which the region may count
-    // again.
+    // The peer does not count by this node's directory. Wait for it after all below the format
+    // level of RETURNING_REGIONS. Also wait if the log has frozen a later home version than the
+    // directory has: by that version, the peer may count again.
     return !FormatFeature.RETURNING_REGIONS.isOn(formatLevel.getAsInt())
         || replica.metadata().parts().freeze().homeVersion() > versions.current();
   }
@@ -206,7 +212,9 @@ public final class ReplicatedWrites {
    */
   private CompletableFuture<Outcome<Version>> checkNotFailedOver(LocatedRow row, Version version) {
     HomeVersions versions = directory.get().overrides().versions();
-    // A cut counts too, because the wait can have lasted until the end of the failover.
+    // The wait can have lasted until the end of the failover, when isFailedOver is false again. So
+    // a cut of this region counts too, if its failover (`since`, a home version) came after the row
+    // was routed.
     boolean isFailedOver =
         versions.isFailedOver(region)
             || versions.cuts().stream()
@@ -227,10 +235,10 @@ public final class ReplicatedWrites {
 
   /**
    * If a departure or relocation brings new holders, waits until the concern is also met among the
-   * holders after it, as in Raft's joint consensus. The change can end at any time, and reads then
-   * ask these.
+   * holders after that change, as in Raft's joint consensus. The change can end at any time, and
+   * reads then ask the new holders. This region counts as one of them only if it stays a holder.
    *
-   * @param peers the holders when the write began
+   * @param peers the other holders when the write began
    */
   private CompletableFuture<Outcome<Version>> awaitNextHolders(
       PartitionReplica replica,
@@ -253,7 +261,21 @@ public final class ReplicatedWrites {
         : awaitPeers(replica, row, next, required, version, answerBy);
   }
 
-  /** The holders of a row after the change that is under way; empty without one. */
+  /**
+   * The holders of a row after the change that is under way; empty without one. The first of these
+   * cases that applies decides:
+   *
+   * <ul>
+   * <li>A relocation still copies the rows, and no departure is pending, which would make it give
+   * up. The result is the holders in the new placement.
+   * <li>The table's rule has changed since the row was routed, so a relocation has switched to its
+   * new placement. The result is the holders by the new rule, or all homes of the table if that
+   * rule gives the row no home.
+   * <li>A region departs or has departed, and the table has copies in only some regions, so other
+   * regions may get its copies. The result is this region, and the regions that hold its rows after
+   * the departures.
+   * </ul>
+   */
   private Set<Region> nextHolders(Directory current, LocatedRow row) {
     Optional<TableSpec> relocated =
         current

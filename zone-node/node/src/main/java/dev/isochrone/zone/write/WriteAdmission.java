@@ -117,8 +117,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Refuses a block whose rows are in several partitions, or that has a condition or write concern.
-   * Those let one row stand for all, which works only within one partition key.
+   * Refuses a block whose rows are in several partitions, or that has a condition or a write
+   * concern other than {@code home}. Conditions and concerns let the first row stand for all rows
+   * of a write, which works only if these share one partition key.
    */
   private static Optional<Refusal> checkBlock(
       LocatedRow first, List<RowPlace> places, WriteRequest request) {
@@ -146,8 +147,12 @@ public final class WriteAdmission {
   }
 
   /**
-   * Refuses a write unless the leader has all earlier versions of the row, no former home can have
-   * applied the write, and no failover can have taken the row from this region.
+   * Refuses a write unless the leader has all earlier versions of the row, no failover can have
+   * taken the row from this region, and the table takes plain writes now.
+   *
+   * <p>It also refuses a write that a former home may have applied. That is possible if the caller
+   * names no home, so that an earlier attempt may have been forwarded there, and the caller's
+   * session is older than the move.
    */
   public Optional<Refusal> checkAtHome(
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
@@ -181,8 +186,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Moves the clock past the last step of the table's staged commit or load. Other clocks have
-   * dated that step, and no later write may get an earlier time.
+   * Moves the clock past the last step of the table's staged commit or load. Other nodes' clocks
+   * have dated that step, and no later write may get an earlier time. It refuses the write if the
+   * step is too far ahead for this clock to follow.
    */
   private Optional<Refusal> advanceClock(TableSpec table) {
     HlcTimestamp step = new Visibility(table).lastStep();

@@ -132,6 +132,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                       .write(request, isMerge)
                   : write(statement, request, isMerge, naming);
             } catch (SqlException e) {
+              // READ_AGAIN is a conflict with another transaction. The loop then repeats the write
+              // in a new transaction, until the deadline.
               if (SqlErrors.toRefusal(e).kind() != RefusalKind.READ_AGAIN) {
                 throw e;
               } else if (deadline.isExpired()) {
@@ -170,8 +172,9 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
 
   /**
    * Refuses what a plain write to a table with homes can't have: a write session, a causal context,
-   * or a patch that does more than set columns. A client that routes by a directory gets {@code
-   * RULE_CHANGED} for a session, so it refreshes its directory, and then leaves the session out.
+   * a patch that does more than set columns, or the condition {@code PRESENT}. A client that routes
+   * by a directory gets {@code RULE_CHANGED} for a session, so it refreshes its directory, and then
+   * leaves the session out.
    */
   private static void checkPlain(TableSpec table, WriteRequest request) throws RefusedException {
     RequestHeader header = request.header();
@@ -198,6 +201,14 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     }
   }
 
+  /**
+   * Runs and commits one attempt of a plain write to a table with homes. It looks the table up
+   * again, because its definition may have changed since the request arrived.
+   *
+   * <p>A <b>block</b> is a write whose rows need only share their home and partition. If it has
+   * only unconditional puts by column, no row depends on what is stored, and all are put together.
+   * Any other write first locks and reads its rows.
+   */
   private WriteAnswer write(
       DocumentStatement statement, WriteRequest request, boolean isMerge, Naming naming)
       throws RefusedException {
@@ -306,6 +317,13 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
           : Document.EMPTY;
     }
 
+    /**
+     * Translates the caller's document to the table's present columns; empty for a deletion.
+     *
+     * @param present reads the stored row. That is needed only for a caller who names stored
+     * fields: it may write back the unchanged value of a dropped or ambiguous field, but may not
+     * change that value
+     */
     Optional<Document> resolve(
         ColumnView view, Key key, Optional<Document> given, Supplier<Optional<Document>> present)
         throws RefusedException {

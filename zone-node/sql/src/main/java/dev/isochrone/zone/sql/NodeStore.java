@@ -232,6 +232,13 @@ final class NodeStore implements Store {
     return Objects.requireNonNull(seen.get());
   }
 
+  /**
+   * Tells where the leaders of this region's partitions are. {@code HERE}: all are on this node.
+   * {@code ON_ONE_NODE}: all are on one other node, to which queries can be forwarded. {@code
+   * FOLLOWED}: the same, but this node's replicas keep up, and can serve reads of READ COMMITTED.
+   * {@code ELSEWHERE}: they are on several nodes or unknown, or the format level allows no such
+   * forwarding.
+   */
   @Override
   public Leaders leaders() {
     Optional<NodeId> only = context.onlyLeader();
@@ -276,6 +283,10 @@ final class NodeStore implements Store {
    * Waits for a write that was forwarded to another region. If its outcome is unknown, this throws
    * only once the write can no longer begin its commit. So the write can't overtake the session's
    * next one.
+   *
+   * <p>The other node begins the commit within {@code AGE_MAX} after the statement was sent, or
+   * never. The wait adds the greatest offset between the two clocks. A cancel does not take the
+   * write back, so after a cancel this still waits that long for the answer.
    */
   private <T> Outcome<T> awaitWrite(
       Region home, CompletableFuture<Outcome<T>> call, Waiter waiter) {
@@ -370,6 +381,10 @@ final class NodeStore implements Store {
     return Temporary.has(table) || grants.canScan(table);
   }
 
+  /**
+   * The next page of a table's changes. Empty if this region can't continue the feed: the refusal
+   * is final, for example because changes are gone, or names another home. Other refusals throw.
+   */
   @Override
   public Optional<FeedPage> changes(TableSpec table, FeedStart start) {
     FeedRequest request = feedRequest(table, start);
@@ -399,6 +414,8 @@ final class NodeStore implements Store {
       }
       FeedPage page = SqlErrors.valueOf(read);
       page.changes().stream().filter(change -> !change.time().isAfter(upTo)).forEach(action);
+      // The feed has no further changes yet, and has not reached the end. Fail if one of the
+      // table's homes is away, because the feed would wait for it. Otherwise ask again shortly.
       if (page.changes().isEmpty() && upTo.isAfter(page.upTo())) {
         context.requirePresent(table, context.homes(table, ScanRange.ALL), waiter);
         waiter.pause(FEED_PAUSE);

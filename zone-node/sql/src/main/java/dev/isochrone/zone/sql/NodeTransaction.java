@@ -100,12 +100,16 @@ final class NodeTransaction implements StoreTransaction {
   /** Null before the first use. Unless it {@link #isHeld}, the next statement may replace it. */
   private @Nullable Begun begun;
 
-  /** Whether {@link #begun} has more than reads of READ COMMITTED. It never becomes false again. */
+  /**
+   * Whether {@link #begun} has more than reads of READ COMMITTED: a lock, a write, a savepoint, or
+   * reads that the commit validates. It never becomes false again.
+   */
   private boolean isHeld;
 
   /** Whether {@link #begun} belongs to a caller of gRPC, who commits it. */
   private boolean isJoined;
 
+  /** Whether {@code takeOnlyGet} has been called. */
   private boolean hasGot;
 
   /** The home of the first row that it has written. */
@@ -162,6 +166,8 @@ final class NodeTransaction implements StoreTransaction {
               /* failsAlone= */ true);
       Transaction transaction = transactions.begin(wanted, waiter);
       use(transaction);
+      // Above READ COMMITTED, the commit validates every read. So the first read already has to
+      // last until the commit.
       isHeld = options.isValidated();
       transaction.liftAgeLimit();
       transaction.measure(traffic.map(TrafficCounter::new));
@@ -169,7 +175,11 @@ final class NodeTransaction implements StoreTransaction {
     return requireNonNull(begun);
   }
 
-  /** The node's transaction, for anything that must last until the commit. */
+  /**
+   * The node's transaction, for anything that must last until the commit. If the running statement
+   * is an attempt, which may have to be undone and run again, its effects are undoable from here
+   * on.
+   */
   Transaction held() {
     Transaction transaction = begun().transaction();
     isHeld = true;
@@ -196,9 +206,11 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   /**
-   * Notes a get, and returns whether it can do without a snapshot: it is of one row, and is the
-   * transaction's first and only announced read. A search may go on after that get, so later gets
-   * return false.
+   * Notes a get, and returns whether it can do without a snapshot. A snapshot only serves to make
+   * several rows agree, so the get must be of one row, and be the transaction's only read: the
+   * engine has announced that the transaction gets rows just once ({@code isOneRead}), and nothing
+   * has been read so far, by the node's transaction, an earlier get, or this statement. A search
+   * may go on after that get in spite of the announcement, so later gets return false.
    */
   boolean takeOnlyGet(int keyCount) {
     boolean isOnly =
@@ -365,6 +377,10 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
+  /**
+   * False only if the node's transaction has ended while it was held. Otherwise nothing is lost,
+   * because a later read begins another one.
+   */
   @Override
   public boolean isOpen() {
     return begun == null || !isHeld || begun.transaction().isOpen();
@@ -380,6 +396,8 @@ final class NodeTransaction implements StoreTransaction {
       throw SqlException.notSupported(
           "DDL together with writes to a table that is not transactional");
     } else if (isHeld) {
+      // No table is awaited beforehand. The validation is only repeated while a closed table
+      // refuses it.
       closed.repeat(List::of, waiter, () -> SqlErrors.valueOf(begun().locks().validate()));
     }
     if (options.isReadCommitted()) { // Other levels close all tables that they read.
@@ -406,8 +424,11 @@ final class NodeTransaction implements StoreTransaction {
         awaitStandbys();
       }
       plain.commit(options.concern());
+      // A transaction never writes both kinds of tables. After a plain write, or if nothing is
+      // held, the node's transaction has no writes to commit, and is rolled back below.
       if (isHeld && !plain.hasWrites()) {
         Transaction transaction = begun().transaction();
+        // Makes the commit fail if the connection's table or advisory locks no longer protect it.
         namedLocks.guard(transaction);
         Transaction.Committed committed =
             closed.repeat(transaction::closedTables, waiter, this::tryCommit);

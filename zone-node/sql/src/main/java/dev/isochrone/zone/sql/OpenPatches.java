@@ -32,15 +32,21 @@ import java.util.stream.Stream;
  * Manages the patches in which a staged commit stores the row locks of a large transaction. Not
  * thread-safe.
  *
- * <p>The table of such a patch stays open: other transactions may write the rows that are not
- * locked. A table can also be closed to all other writers instead, which takes a fence. That drops
- * its patch, so the commit closes all tables through this class.
+ * <p>A patch is a hidden table with the commit's changes to another table, its <b>target</b>. A
+ * stored lock is a further row of that hidden table. The target of such a patch stays open: other
+ * transactions may write the rows that are not locked. A table can also be closed to all other
+ * writers instead, which takes a fence. That drops its patch, so the commit closes all tables
+ * through this class.
  */
 final class OpenPatches {
   private final StoreContext context;
   private final Waiter waiter;
   /** Creates the hidden tables of patches, and leaves their tables open. */
   private final Function<List<DirectoryChanges.Hidden>, List<TableSpec>> create;
+  /**
+   * Closes exactly the given tables, awaits a fence, and returns the time of that fence. It awaits
+   * the fence also for an empty list.
+   */
   private final Function<List<TableSpec>, HlcTimestamp> closeAndFence;
 
   /** By the ids of their tables. */
@@ -54,8 +60,9 @@ final class OpenPatches {
   private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
 
   /**
-   * Counts the fences that have begun and not ended. It stays positive after a failed fence,
-   * because writers may then have passed the stored locks.
+   * Counts the fences that have begun and not ended. A fence that throws leaves the count positive,
+   * because writers may then have passed the stored locks. {@code storeLocks} then refuses to go
+   * on. Its first call resets the count, because a failure before any lock was stored does no harm.
    */
   private int unfinishedFences;
 
@@ -109,8 +116,11 @@ final class OpenPatches {
   }
 
   /**
-   * Closes a table of children if their parents' table is closed, now or later. Only a stored lock
-   * keeps others from adding a child to a removed parent; a closed table does not.
+   * Closes a table of children if their parents' table is closed, now or later. The children refer
+   * to the parents by a foreign key, and the transaction removes some parents. While the parents'
+   * table is open, the stored lock of a removed parent keeps other transactions from adding a child
+   * to it. A closed table has no stored locks, and closing it does not keep them from adding such a
+   * child. So the children's table must be closed too.
    */
   void closeWith(TableSpec parents, TableSpec children) {
     childrenOf.put(parents.id(), children.id());
@@ -175,7 +185,8 @@ final class OpenPatches {
 
   /**
    * Gives a patch to those of these tables that are open and have none, and returns when all
-   * writers know it. A table in which single keys have been moved to other homes is closed instead,
+   * writers know the patch. The call of {@code close} awaits the fence for that, even if it has no
+   * table to close. A table in which single keys have been moved to other homes is closed instead,
    * because the locks of these keys would not be in the same homes as their rows.
    */
   private void add(Collection<TableSpec> tables) {
@@ -199,6 +210,11 @@ final class OpenPatches {
     unfinishedFences--;
   }
 
+  /**
+   * Whether the directory has fewer moved homes for the patch's hidden table than for its target.
+   * The directory knows a moved key only by a hash that includes the table's id, so the move of a
+   * key in the target does not apply to that key in the hidden table.
+   */
   private boolean lacksMoves(PatchTable patch) {
     return new MovedKeys(context, waiter, patch.target(), patch.hidden()).lacksMoves();
   }

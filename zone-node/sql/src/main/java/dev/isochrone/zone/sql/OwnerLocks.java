@@ -104,9 +104,9 @@ final class OwnerLocks implements StoreLocks {
   }
 
   /**
-   * The locks of a connection. Their owner's id has a random time long ago. The youngest member of
-   * a deadlock gives up, so that is always a transaction, which can do so, and never the
-   * connection.
+   * The locks of a connection. In a deadlock, the youngest member gives up, by the time in its id.
+   * Only a transaction can give up, and a connection can't. So the id of these locks' owner has a
+   * random time long ago, and is never the youngest.
    */
   static OwnerLocks ofConnection(
       StoreContext context, ConnectionTransactions transactions, Waiter waiter) {
@@ -184,7 +184,8 @@ final class OwnerLocks implements StoreLocks {
     Waiter cancellable = new Waiter(waiter.ticker(), checkCancelled, waiter.usedNanos());
     if (FormatFeature.NAMED_LOCKS.isOn(context.node().formatLevel())) {
       awaitCollected(lock, cancellable);
-      // The statement goes on without a visit, because it may not need the homes.
+      // A failed visit does not fail the statement, which may not need the homes. But a lock for
+      // writing (ROW_EXCLUSIVE) is then noted as unannounced, and guard makes its commit fail.
       if (lock.name().isTable()
           && !tables.visit(lock.name(), cancellable)
           && lock.mode() == LockMode.ROW_EXCLUSIVE) {
@@ -197,7 +198,12 @@ final class OwnerLocks implements StoreLocks {
     return weak.tryTake(lock) || claim(lock, patience, cancellable);
   }
 
-  /** Requests a lock through the owner's claim, and withdraws the request unless it is granted. */
+  /**
+   * Requests a lock through the owner's claim, and withdraws the request unless it is granted. The
+   * owner's weak locks on that name first move into the claim, so that the request can pass the
+   * queued requests that wait for them. If the owner is closed meanwhile, the whole claim is given
+   * up, because {@code close} may have missed it.
+   */
   private boolean claim(NamedLock lock, Patience patience, Waiter cancellable) {
     OwnClaim own = byName.computeIfAbsent(lock.name(), name -> claims.create(id, name));
     weak.moveTo(own);
@@ -259,7 +265,11 @@ final class OwnerLocks implements StoreLocks {
     return true;
   }
 
-  /** Runs a wait that takes part in the search for deadlocks. */
+  /**
+   * Runs a wait that takes part in the search for deadlocks. Afterwards the open transactions no
+   * longer count as waiting, and a transaction that {@code waits} has begun only for this wait is
+   * rolled back.
+   */
   void whileWaiting(Consumer<Supplier<Waits>> wait) {
     List<Transaction> before = transactions.open();
     try {
@@ -356,6 +366,10 @@ final class OwnerLocks implements StoreLocks {
     onLoss.accept(lossError());
   }
 
+  /**
+   * Throws if the owner has lost a lock: a claim's lease has run out, or a write has got past the
+   * lock of a table that the owner watches.
+   */
   @Override
   public void checkHeld() {
     if (!isLost && byName.isEmpty()) {

@@ -146,7 +146,8 @@ public final class PartitionStore implements AutoCloseable {
   private SnapshotTracker.@Nullable Entry currentEntry; // Null until the entry writes a row.
   /** Whether the current log entry has changed anything, and has not ended yet. */
   private boolean insideEntry;
-  // The last completed entry, unless its memtable is frozen.
+  // The last completed entry; null once its memtable is frozen, because there is nothing to flush
+  // until the next entry ends.
   private @Nullable CompletedEntry completedEntry;
   private @Nullable TimeLimit flushDeadline; // Null while a flush would gain nothing.
   /** The log position at which the last memtable was frozen. */
@@ -356,6 +357,7 @@ public final class PartitionStore implements AutoCloseable {
         || newestToReplace(keys.get(0)).isPresent()) {
       return false;
     }
+    // The end of a range is exclusive, so a zero byte after the last key makes it include that key.
     var range =
         new StoredKeyRange(
             keys.get(0).bytes(),
@@ -371,8 +373,9 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Whether none of the ascending {@code others} is among the keys. Also false if they are too
-   * many.
+   * Whether none of the ascending {@code others} is among the keys. Also false if the others are
+   * too many: more than {@code OTHERS_PER_NEW_ROW_MAX} for each key that the scan has passed, after
+   * a small allowance for the start. Gets would then be cheaper than the rest of the scan.
    */
   private static boolean lacks(Iterator<StoredKey> others, List<StoredKey> keys) {
     for (int seen = 0; others.hasNext(); seen++) {
@@ -533,13 +536,16 @@ public final class PartitionStore implements AutoCloseable {
   public void endEntry(Supplier<PartitionMetadata> metadata, Supplier<SessionChanges> sessions) {
     flusher.requireNotFailed();
     MemtableView view = source.readableView();
+    // The first entry since the last freeze that is worth a flush starts the timer for that flush.
     if (flushDeadline == null && (insideEntry || holdsLogBack(metadata.get().applied()))) {
       flushDeadline = TimeLimit.in(Duration.ofNanos(flushJitter.nextDelayNanos()), ticker);
     }
     completedEntry = new CompletedEntry(metadata, sessions);
     completeEntry(metadata);
     view.active().endEntry(outbox.last());
-    // The entry has dropped slots in a split. Their rows leave the engine with this flush.
+    // The entry has dropped slots in a split. Their rows leave the engine only with a flush, and
+    // reads would find them there until then. So flush now, and wait. The subscribers end, because
+    // they get no changes for the rows that disappear.
     if (!view.active().dropped().isEmpty()) {
       var _ = flush();
       awaitFlushes(); // No later entry may find the rows.
@@ -557,9 +563,10 @@ public final class PartitionStore implements AutoCloseable {
 
   /**
    * Whether a flush is due for the sake of the Raft log, even if no record has changed. That is so
-   * when many entries or bytes were applied since the last freeze, and when the term has changed.
-   * The term matters because a replica whose log was cut votes freely only once it has stored a
-   * later term.
+   * when many entries or bytes were applied since the last freeze, because the log can't be purged
+   * beyond the flushed position, and a restart replays the rest. It is also so when the term has
+   * changed. A replica whose log was cut after damage restricts its votes, because it may lack
+   * entries that it had acknowledged. It votes freely again only once it has stored a later term.
    */
   private boolean holdsLogBack(LogPosition applied) {
     return applied.term() != lastFrozen.term()
@@ -587,6 +594,11 @@ public final class PartitionStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Whether the active memtable should be frozen now. That is always so if it is full. A smaller
+   * one is frozen if a flush was requested or its time has come, but only while no other memtable
+   * waits for its flush.
+   */
   private boolean isFlushDue(MemtableView view) {
     return view.active().bytes()
             >= Math.min(config.memtableBytesMax(), memoryShare / MEMTABLES_PER_SHARE)
@@ -790,7 +802,14 @@ public final class PartitionStore implements AutoCloseable {
     slotSum.cancel();
   }
 
-  /** Ends {@code suspend}. All that was derived from the former content starts anew. */
+  /**
+   * Ends {@code suspend}. All that was derived from the former content starts anew. {@code slotSum}
+   * learns that the writing has ended. The new content becomes visible to snapshots as if it were
+   * one entry. The watcher and the subscribers have got none of its changes, so the watcher learns
+   * that it has missed keys, and the subscribers end.
+   *
+   * @param inherited for the child of a split, the parent's ranges without live rows
+   */
   private void resume(PartitionMetadata installed, Optional<DeadRanges> inherited) {
     slotSum.onWritten(List.of());
 

@@ -138,16 +138,20 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
 
   /**
    * Checks a request that begins a split. The caller repeats its request to ask for the progress,
-   * and such a call is not checked. It is recognized by its number: splits are numbered, and a
-   * number below the next one belongs to a split that has begun. Nor is any call checked while a
-   * split or merge of the region is copying rows.
+   * and such a call is not checked. Splits are numbered, and a request with a number below the next
+   * one belongs to a split that has begun. Nor is any call checked while a split or merge of the
+   * region is copying rows.
    */
   private Optional<Refusal> checkSplit(SplitRequest request) {
     boolean isNew = request.getNumber() >= region.get().layout().nextSplit() && !isCopying();
     return isNew ? checkVerified(request.getPartition()) : Optional.empty();
   }
 
-  /** Checks a request that begins a merge, with the same exceptions as {@code checkSplit}. */
+  /**
+   * Checks a request that begins a merge. A call for a partition that is already merging, or is
+   * gone, only asks for the progress, and is not checked. Nor is any call checked while a split or
+   * merge of the region is copying rows.
+   */
   private Optional<Refusal> checkMerge(MergeRequest request) {
     boolean isNew =
         region.get().layout().partitions().stream()

@@ -169,8 +169,13 @@ public final class FeedsFeature implements NodeFeature {
 
   /**
    * Refuses a feed of a multi-master table that starts at a moment, unless the request names this
-   * region as the one in which the consumer scanned the table. At that moment, another region's
-   * copy may have had changes that the scan lacks, and its feed would skip them.
+   * region as the one in which the consumer scanned the table.
+   *
+   * <p>A consumer scans one region's copy as of a moment, and then reads the changes after that
+   * moment. Suppose it scanned in eu-west, and reads the feed in us-east. A change that had reached
+   * only us-east by that moment is then neither in the scan nor in the feed.
+   *
+   * <p>The check leaves out a table that is dropped or keeps no history.
    */
   private void checkCopy(ReadFeedRequest message, FeedRequest request) throws RefusedException {
     if (message.hasAfterHlc()

@@ -96,6 +96,10 @@ public record SnapshotReads(
       return reply(new Page(rows, Optional.empty(), HlcTimestamp.MIN));
     }
 
+    /**
+     * The reply for a page. It says since when the rows were as they are at {@code at}: since the
+     * latest of the floor, the versions of the rows, and the deletions that the page leaves out.
+     */
     Reply.Rows reply(Page page) {
       HlcTimestamp since = floor.max(page.lastDeletion());
       for (KeyedRow each : page.rows()) {
@@ -232,6 +236,8 @@ public record SnapshotReads(
 
   /** Logs a command without effect, after this time and all queued commands. */
   static Step<Step.Ok> mark(PartitionReplica leader, HlcTimestamp at) {
+    // The mark has no effect, so an unknown outcome does no harm. It becomes a refusal that tells
+    // the caller to try again shortly.
     return Participant.logged(leader.log(new TransactionCommand.Mark(), at))
         .handle(
             any -> Step.OK,
@@ -242,7 +248,19 @@ public record SnapshotReads(
 
   /**
    * Admits the rows, raises the closed time where the leader can't answer for it, and waits for the
-   * prepares up to the resulting time.
+   * prepares up to the resulting time. The time rises in these steps:
+   *
+   * <ol>
+   * <li>It rises to the arrival of each table's rows at this replica.
+   * <li>It rises to the floor: the beginning of the tables' history, or the end of a cut that it
+   * falls into. The floor is at most the log's closed time, so that this step needs no further log
+   * entry.
+   * <li>If the time falls into a patch and can't be served there, it rises to the patch's
+   * publication. That time may not be closed yet, so this method closes it, and begins again.
+   * </ol>
+   *
+   * <p>The floor that it returns also covers the last published patch, because a patch changes rows
+   * at its publication, and not at the times of its versions.
    */
   private Step<View> awaitReadable(
       PartitionReplica leader,
@@ -310,10 +328,16 @@ public record SnapshotReads(
 
   /**
    * Raises a time that lies between the start of a patch and its publication to the publication, in
-   * two cases. History may lack the rows from before the patch. Or the time is after the seal,
-   * which stops strong reads of the old rows: a leader may have named such a time after the commit
-   * was acknowledged. Any other time is only raised to the earliest one that the table's patches
-   * allow.
+   * two cases:
+   *
+   * <ul>
+   * <li>History begins after the patch did, and so may lack the rows from before the patch.
+   * <li>The time is after the seal. A leader may have named such a time after the commit was
+   * acknowledged, so the read must not return the old rows.
+   * </ul>
+   *
+   * <p>Any other time is only raised to the earliest one that can still be read, after the patches
+   * that the directory has forgotten.
    */
   private static HlcTimestamp afterPatch(
       PartitionReplica leader, Visibility visibility, HlcTimestamp at) {
@@ -339,8 +363,16 @@ public record SnapshotReads(
 
   /**
    * Raises a time to the arrival of the table's rows at this replica, by a move, split or merge.
-   * Their former leader may have acknowledged writes up to then. A time that already covers the
-   * whole region need not rise for splits and merges.
+   * Their former leader may have acknowledged writes up to then. Each of the three times covers
+   * more:
+   *
+   * <ul>
+   * <li>{@code ofDepartures} covers the rows of regions that have left. It suffices for a time that
+   * already covers the whole region's writes, wherever in the region they were.
+   * <li>{@code ofSlots} also covers splits, merges, and the rows that the replica had at its start.
+   * <li>{@code ofMoves} also covers the moves of homes. It is needed if the table's rows have ever
+   * moved.
+   * </ul>
    */
   private HlcTimestamp afterArrival(RowArrivals arrivals, int table, HlcTimestamp at, Covers covers)
       throws RefusedException {
@@ -425,6 +457,8 @@ public record SnapshotReads(
       throws RefusedException {
     for (Mutation check : recheck.rows()) {
       Optional<StoredRow> row = asOf(leader, check.key(), storedAt(at));
+      // A presence check only needs the row to exist. Any other check needs the version that was
+      // read.
       boolean holds =
           check.effect() == Mutation.Effect.PRESENCE_CHECK
               ? row.filter(found -> !RecordCodec.isTombstone(found.record())).isPresent()

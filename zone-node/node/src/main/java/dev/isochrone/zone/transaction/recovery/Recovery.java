@@ -202,6 +202,12 @@ public final class Recovery {
         (subject, step) -> watches.computeIfAbsent(subject, any -> new Watch()).runIfDue(step));
   }
 
+  /**
+   * Chooses what to do about each record of a partition, as in the table of the class comment. A
+   * transaction can have several records here, and its prepare comes first. Its verdict and its
+   * promise get a step of their own only once it has no prepare, and its intent only if it has
+   * neither a prepare nor a verdict.
+   */
   private void addRecords(
       int partition, OpenTransactions open, Map<Subject, Function<Watch, Step<?>>> present) {
     OriginPartition own = new OriginPartition(self.region().origin(), partition);
@@ -265,6 +271,8 @@ public final class Recovery {
       OriginPartition own, TransactionCommand.Prepare prepare, boolean hasPromised, Watch watch) {
     TransactionId id = prepare.id();
     if (prepare.isHold()) {
+      // A hold ends with the freeze of a later home version than its own. If none has come within
+      // two seconds, the home version is raised for it.
       boolean isStuck =
           watch.silenceLimit.isExpired()
               && calls.routes().homeVersion() <= prepare.deciders().homeVersion();
@@ -274,8 +282,9 @@ public final class Recovery {
           .ask(own, prepare, hasPromised || watch.doubtLimit.isExpired())
           .then(verdict -> follow(own, id, verdict));
     }
-    // Abort if a cut has opened since the prepare was routed. The cut waits for this verdict, and
-    // the coordinator may be waiting for the failed region.
+    // This is the primary. Abort if a cut has opened since the prepare was routed, that is, at a
+    // later home version. The cut waits for this verdict, and the coordinator may be waiting for
+    // the failed region.
     if (calls.routes().versions().openCuts().stream()
         .anyMatch(cut -> cut.since() > prepare.deciders().homeVersion())) {
       return follow(own, id, new Reply.Aborted());
@@ -302,8 +311,9 @@ public final class Recovery {
   }
 
   /**
-   * Ends the prepare of a primary that has logged COMMIT, and waits for its deputy. For an abort it
-   * first forgets the verdict, because a primary ignores an abort while it has one.
+   * Ends the prepare of a primary that has logged COMMIT, but writes its rows only once its deputy
+   * has committed too. It asks for the deputy's answer, and follows it. For an abort it first
+   * forgets the verdict, because a primary ignores an abort while it has a verdict.
    */
   private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary, Watch watch) {
     TransactionId id = ofPrimary.command().id();
@@ -315,6 +325,10 @@ public final class Recovery {
                 : follow(own, id, verdict));
   }
 
+  /**
+   * Forgets an intent once its transaction has aborted, or its primary knows no verdict any more.
+   * Both give the answer {@code Aborted}.
+   */
   private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent, Watch watch) {
     return verdicts
         .ask(own, intent, watch.doubtLimit.isExpired())

@@ -63,13 +63,16 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
    * Unlike the other {@code check}, it ignores open cuts and missing first copies.
    */
   public Optional<Refusal> check(Home home) {
+    // The log has frozen a later home version than the directory has, and that version may have
+    // moved the rows away.
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     } else if (hasHeardOfOwnFailover()) {
       return Optional.of(HomeRefusals.FAILED_OVER);
     } else if (!home.former().isEmpty()
         && versions().isRestoredBefore(OriginFrontier.heardVersion(metadata))) {
-      // A restore of the directory may have lost the move. The former home then goes on writing,
+      // Another region has named a home version so far ahead that the directory must have been
+      // restored since. The restore may have lost the move. The former home then goes on writing,
       // although its freeze has arrived.
       return Optional.of(HomeRefusals.DIRECTORY_RESTORED);
     }
@@ -97,7 +100,9 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
           }
         });
     if (writers.size() > 1) {
-      // Until an heir serves the rows, it also applies the late writes of a failed former home.
+      // The new home does not serve the rows yet, because some former home is awaited. Until it
+      // does, it also applies the late writes of a failed former home. So that region counts as a
+      // writer too, even if hasLastWrites holds for it.
       home.former().entrySet().stream()
           .filter(former -> versions().isForced(former.getKey(), former.getValue()))
           .map(Map.Entry::getKey)
@@ -109,7 +114,10 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   /**
    * Whether the replica may have versions of the rows that a failover takes back, and so parts of
-   * transactions. Outside the heir, that lasts until the heir's rewrites have arrived.
+   * transactions. That is so while a cut of the rows is open, or the directory is too old to tell.
+   * In the heir it ends with the cut, because the heir has then made its rewrites. In any other
+   * region it lasts until the failover that took the rows has ended, and the heir's rewrites have
+   * arrived.
    */
   public boolean mayHaveLostVersions(TableSpec table, Home home) {
     if (!table.attributes().isTransactional()) {
@@ -141,16 +149,24 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
             .region(cut.region())
             .map(entry -> OriginFrontier.receivedFreeze(metadata.parts(), entry.origin()))
             .orElse(0);
-    // Yes if the rows left at the open failover, or if the region's freeze for their move has not
-    // arrived. The third case is a second order for an open failover, which also raises failedAt.
-    // Once the region is back, that looks like a failover that has ended, and another one.
+    // failedAt is the home version of the region's open failover, leftAt the one at which the rows
+    // left the region, and frozen the region's last freeze that has arrived. The answer is yes in
+    // three cases:
+    // 1. The rows left at the open failover.
+    // 2. They left earlier, but the region's freeze for that move has not arrived.
+    // 3. They left at this cut's failover, and the region is back and has sent its freeze for
+    // failedAt. A second order for a failover that is still open raises failedAt. Once the region
+    // is back, that can't be told from a failover that has ended, followed by another one.
     return leftAt >= failedAt || frozen < leftAt || (leftAt == cut.since() && frozen >= failedAt);
   }
 
   /**
    * Whether the heir's rewrites for the failovers up to a version have arrived. That is so once a
-   * freeze has arrived that the heir logged after the end of these failovers. It need not be the
-   * newest freeze, because the home version also rises while the heir is away.
+   * freeze has arrived that the heir logged after the end of these failovers. The freeze of the
+   * present home version is one. An earlier freeze also does if it is at least of the given
+   * version, and marks no region as failed over in any partition of the heir. That second case is
+   * needed because the home version also rises while the heir is away, so its newest freeze may not
+   * come for long.
    */
   private boolean hasRewrites(Origin heir, int version) {
     int received = OriginFrontier.receivedFreeze(metadata.parts(), heir);
@@ -172,7 +188,9 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   /**
    * Whether this region has joined after the writer, and has not received all of the writer's rows.
-   * Until then it serves no rows inherited from the writer, so no change of these rows is late.
+   * A region that joins later has a greater origin, and its frontier of the writer is MIN until the
+   * first copy is complete. Until then it serves no rows inherited from the writer, so no change of
+   * these rows is late.
    */
   public boolean lacksFirstCopy(Region writer) {
     if (!directory.joinedLater().contains(region)) {
@@ -198,8 +216,9 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
   }
 
   /**
-   * Whether a link has brought a version that the directory lacks, and that may have failed this
-   * region over. No other change takes rows without waiting for this replica's freeze.
+   * Whether a link has brought a home version that the directory lacks, and that may have failed
+   * this region over. Other newer versions need no refusal: any other change that takes rows from
+   * this region waits for this replica's freeze, and {@code check} refuses once that is logged.
    */
   private boolean hasHeardOfOwnFailover() {
     int known = versions().current();
@@ -221,13 +240,19 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     return last;
   }
 
-  /** Whether no write that the former home took before this version can change the rows here. */
+  /**
+   * Whether no write that the former home took before this version can still change the rows here.
+   * That is so once the former home's freeze of that version is here, which is this log's own
+   * freeze if the former home is this region. The heir of a failed region can't wait for that
+   * region, and needs its own freeze instead.
+   */
   private boolean hasLastWrites(Home home, Region former, int version) {
     if (former.equals(region)) {
       return frozen() >= version;
     }
     if (home.region().equals(region) && versions().isForced(former, version)) {
-      // Before the freeze of its epoch, a leader with an older directory could apply late writes.
+      // Until this log has frozen the rows' epoch and the failover, a leader with an older
+      // directory could take late writes for ordinary ones, and apply them.
       return frozen() >= Math.max(home.epoch(), versions().failovers().getOrDefault(former, 0));
     }
     RegionEntry entry = directory.regions().get(former);

@@ -104,9 +104,11 @@ public record LogPreamble(
       commands.add(new PreambleCommand.Init(split.beforeSplit(identity), peers));
     }
     commands.addAll(missingRules.find(this, metadata.parts().rules()));
+    // A new log gets its peers with INIT above. An existing one may lack regions that have joined
+    // since.
     if (metadata.identity().isPresent()) {
-      // PeerBehind also adds a region that has joined later as a peer. A sealed region has been
-      // lost or removed, and must not become one.
+      // PeerBehind adds such a region as a peer. A sealed region has been lost or removed, and must
+      // not become one.
       peers.stream()
           .filter(peer -> !metadata.parts().peers().containsKey(peer))
           .filter(peer -> !metadata.parts().departures().isSealed(peer))

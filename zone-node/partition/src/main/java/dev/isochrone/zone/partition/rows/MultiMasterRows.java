@@ -100,6 +100,8 @@ public record MultiMasterRows(
           merged,
           List.of(findVersion(merged.row(), newVersion.stamp())));
       if (policy(rule) == ConflictPolicy.MERGE) {
+        // With the two states in this order, findLosses returns the values that were hidden before
+        // the write, and are not hidden after it.
         MergeableRows.findLosses(rule, key, stored, Optional.of(merged.row()))
             .forEach(loss -> onHiddenRemoved(changes, loss));
       }
@@ -145,6 +147,7 @@ public record MultiMasterRows(
    */
   public Optional<Refusal> mergeRemote(
       RowChangeSet changes, ActiveRule rule, Origin from, Change change) throws FormatException {
+    // Only a copy may carry the versions of other regions than its sender.
     if (!change.kind().isCopy() && !change.subject().version().origin().equals(from)) {
       return refused(from + " sent a change of another region's version");
     }
@@ -185,8 +188,15 @@ public record MultiMasterRows(
 
   /**
    * Whether this region wrote the version in the lost span, and the stored row has replaced it
-   * unseen. That is so if the row has a write of this region from after the start on older disks.
-   * With {@code lww}, it is also so if a newer version wins whose context does not cover this one.
+   * unseen. {@code seen} is the latest time of this region that the stored row's context covers:
+   *
+   * <ul>
+   * <li>If {@code seen} is after the lost span, the row has a write of this region from after the
+   * start on older disks. That write covers the version, although the disks lacked it.
+   * <li>If {@code seen} is before the version, no writer has seen the version. With {@code lww}, it
+   * then loses if the row's winner has a greater stamp.
+   * <li>Otherwise a writer has really read this version or a later one, and nothing is lost.
+   * </ul>
    */
   private boolean isLoser(Stamp stamp, SiblingSet stored, ActiveRule rule, Lineage.Skipped lost) {
     if (!stamp.origin().equals(self) || !lost.contains(stamp.at())) {
@@ -206,6 +216,8 @@ public record MultiMasterRows(
       throws FormatException {
     Optional<SiblingSet> stored = decodeVersions(change.key(), changes.newest(change.key()));
     SiblingSet copied = SiblingCodec.decode(change.key(), change.record());
+    // The copy has only deletions that this partition has already removed, and there is no stored
+    // row. It must not bring these deletions back.
     if (policy(rule).keepsSiblings() && forgotten.isRestoredBy(copied, stored)) {
       return Optional.empty();
     }
@@ -231,6 +243,7 @@ public record MultiMasterRows(
   private boolean isTaken(RowVersion version, Optional<SiblingSet> stored, ConflictPolicy policy) {
     Stamp stamp = version.version().stamp();
     if (policy == ConflictPolicy.LWW && stamp.origin().equals(self)) {
+      // An empty tail means that the stored row has neither this version nor a newer one.
       return stored
           .map(row -> row.versions().tailMap(stamp).isEmpty())
           .orElse(!version.tombstone());
@@ -305,6 +318,8 @@ public record MultiMasterRows(
       changes.recordConflict(conflict(rule, key, lost, merged));
     }
     if (policy(rule) == ConflictPolicy.MERGE) {
+      // With the two states in this order, findLosses returns the values that are hidden after the
+      // merge, and were not before it.
       MergeableRows.findLosses(rule, key, Optional.of(merged.row()), before)
           .forEach(loss -> onHidden(changes, loss));
     }
@@ -312,6 +327,8 @@ public record MultiMasterRows(
     if (policy(rule).keepsSiblings()) {
       return; // No version is displaced.
     }
+    // The rest is for lww, and for other regions' versions. The merge can have made two kinds of
+    // them lose: the former row, and versions that have just arrived.
     Optional<RowVersion> replaced = before.map(SiblingSet::newest);
     if (replaced.isPresent() && mayBeLost(replaced.get(), merged)) {
       keep(
@@ -360,10 +377,15 @@ public record MultiMasterRows(
   }
 
   /**
-   * Keeps the record of another region's version that may be lost. It goes into the conflict log if
-   * that region may never decide about it. Otherwise it stays undecided until that region has. No
-   * undecided record is kept if the partition is not prepared for the loss of a region ({@code
-   * keepsUndecided}), or takes nothing more from that region ({@code isSealed}).
+   * Keeps the record of another region's version that may be lost. Normally the version's own
+   * region decides whether it is lost, so the record stays undecided until that region has.
+   *
+   * <p>The record goes into the conflict log and to the peers at once if that region may never
+   * decide. That is so if the region was declared lost, or if it has begun to depart and {@code
+   * isDisplacedRow} holds.
+   *
+   * <p>No undecided record is kept if the partition is not prepared for the loss of a region
+   * ({@code keepsUndecided}), or takes nothing more from that region ({@code isSealed}).
    *
    * @param isDisplacedRow whether the version was the row here, and the winner's writer had not
    * seen it. In contrast, a version that loses as it arrives may have been replaced knowingly
@@ -387,6 +409,7 @@ public record MultiMasterRows(
         .context()
         .upTo()
         .forEach((origin, read) -> {
+          // This only saves reads: in the other cases, withdraw would find nothing to do.
           if (origin.equals(self) || departures.contains(origin) || departures.keepsUndecided()) {
             changes
                 .conflict(new ConflictId(key, new Stamp(read, origin)))

@@ -152,6 +152,8 @@ public final class RowChangeSet {
   private void put(
       StoredKey key, StoredRow row, Optional<StoredRow> newest, RowObserver.Cause cause) {
     RowChange before = rowChanges.get(key);
+    // If the set changes a row twice, the store still has the row from before the first change, so
+    // that row stays the replaced one. The history gets each version.
     rowChanges.put(key, new RowChange(row, before == null ? newest : before.replaced(), cause));
     historyChanges.add(history -> history.append(key, newest, row));
     noteErasure(key, row);
@@ -242,7 +244,10 @@ public final class RowChangeSet {
     }
   }
 
-  /** Applies all collected changes. */
+  /**
+   * Applies all collected changes. Erasures come last, so that they also remove the conflict
+   * records that this set has just stored.
+   */
   public void apply() {
     historyChanges.forEach(change -> change.accept(rows.history()));
     blocks.forEach(block -> rows.append(block.rows(), block.cause()));

@@ -201,7 +201,8 @@ public sealed interface RowCommand extends Command
 
     private static final CommandKind KIND = new CommandKind(34, "settle", Settle::read);
     /**
-     * Stands in the place of the settlement's number, and means a replay with {@code isWritten}.
+     * Stands in the place of the settlement's number, and means a replay with {@code isWritten}. So
+     * no {@code Settlement} may have this number, and only a replay can have {@code isWritten}.
      */
     private static final int WRITTEN = 4;
 
@@ -245,9 +246,9 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Applies changes of a partition in another region. There are three encodings: the batch alone,
-   * the batch with {@code late}, and both with the layout version. {@code encode} takes the
-   * shortest that fits.
+   * Applies changes of a partition in another region. There are three encodings: the batch alone
+   * ({@code KIND}), the batch with {@code late} ({@code CLASSIFIED_REMOTE}), and both with the
+   * layout version ({@code REMOTE_PART}). {@code encode} takes the shortest that fits.
    *
    * @param late the changes that may be late writes of a failed region, as the leader has found
    * them

@@ -108,6 +108,10 @@ record MergeApplier(
     // or a write that the child has applied could be applied again.
     sessions.endOldExcept(Set.copyOf(take.sessions()), child.time().last());
     PartitionMetadata.Parts own = before.parts();
+    // The parent has logged a freeze with a failover that the child had not. If that was this
+    // region's failover, the freeze has made the parent forget the results of its writes, because
+    // the heir may lack these writes. The results that were copied from the child must go for the
+    // same reason.
     if (own.freeze().hasFailovers()
         && own.freeze().homeVersion() > child.parts().freeze().homeVersion()) {
       sessions.forgetResults(); // As the freeze did, if it was this region that failed over.
@@ -165,7 +169,9 @@ record MergeApplier(
 
   /**
    * The progress of the peers after a merge that began with SYNC. SYNC puts no rows into the
-   * outbox, so a peer that lacks rows of either partition gets a new copy of all rows.
+   * outbox, so the outbox can't bring a peer what it lacks of the child's rows. A peer that lacks
+   * rows of either partition therefore starts again like a new region, and gets a copy of all rows.
+   * A removed peer stays as it is.
    */
   private SortedMap<Origin, PeerProgress> peers(PartitionMetadata child) {
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(before.parts().peers());
@@ -190,6 +196,7 @@ record MergeApplier(
     Departures next = ofChild.keepsUndecided() ? own.keepingUndecided() : own;
     boolean isRelayDue =
         own.byOrigin().values().stream().anyMatch(each -> each.isSealed() && each.isPending());
+    // If this region itself is sealed, no other region would take the relayed versions.
     return isRelayDue && !own.isSealed(before.identity().orElseThrow().self().origin())
         ? next.relayedUpTo(Optional.of(Bytes.EMPTY))
         : next;

@@ -140,6 +140,9 @@ public final class RowSync implements AutoCloseable {
     PartitionMetadata metadata = taker.metadata();
     Bytes token = metadata.parts().split().adopted();
     Attempt current = attempt;
+    // A step names the token before it. If the taker still has that token, it has not applied the
+    // last step. If it has the token after that step, the attempt goes on. Any other token is from
+    // another leader's step.
     if (current != null && current.last.filter(step -> step.after().equals(token)).isPresent()) {
       return current.last;
     } else if (current == null || !current.token.equals(token)) {
@@ -148,9 +151,11 @@ public final class RowSync implements AutoCloseable {
     if (isHandOverPossible && current.isWalked()) {
       giver.store().requestFlush();
     }
-    // The attempt is put back below only if all goes well.
+    // An exception in the next lines may lose flushed keys that were taken but not copied yet. So
+    // the attempt is put back only afterwards, and a failure makes the next call begin a new walk.
     attempt = null; // An exception may lose keys.
     Optional<SplitStep.Sync> next = isStarted(current) ? copy(current) : start(current);
+    // A walk that has missed keys ends its attempt, and the next call begins another one.
     if (current.hasMissedKeys && current.isWalked()) {
       misses++; // The next walk has to write only what has changed.
     } else {
@@ -159,6 +164,10 @@ public final class RowSync implements AutoCloseable {
     return next;
   }
 
+  /**
+   * Whether the walk may read the taker's files: this attempt has made a step, and the taker has
+   * flushed everything that it had applied when the attempt began.
+   */
   private boolean isStarted(Attempt current) {
     return current.last.isPresent() && !current.start.isAfter(taker.store().durable());
   }
@@ -203,7 +212,11 @@ public final class RowSync implements AutoCloseable {
   }
 
   /**
-   * Takes the keys that the giver has flushed, and queues those that the walk has passed.
+   * Takes the keys that the giver has flushed, and queues those that the walk has passed. The walk
+   * finds the others by itself. If {@code take} returns no list, keys were missed.
+   *
+   * <p>The copy has caught up if the round that has just ended counts and was short, or if too many
+   * rounds have counted.
    *
    * @param isRecent whether the giver has flushed all that it had at the end of the walk. Only such
    * rounds count toward catching up

@@ -139,6 +139,8 @@ final class CommandDispatcher implements StateView {
         entry.at().isAfter(time.last()) ? applyEntry(entry) : refuseTooLate(entry);
     PartitionMetadata next = current();
     if (!entry.hasOnlyTimes()) {
+      // Even a change of only metadata or sessions needs a flush. An entry that only advances the
+      // times needs none.
       store.noteChange();
     }
     store.historyLog().endEntry(next);
@@ -154,6 +156,9 @@ final class CommandDispatcher implements StateView {
     entryAt = entry.at();
     commandAt = entry.at();
     outbox.beginEntry();
+    // The entry's changes go to the outbox with a resolved timestamp, which open transactions hold
+    // back. The commands can open or end transactions, so the lower of the values before and after
+    // them counts.
     appender.resolveAtMost(open.resolved(closed));
     List<ApplyResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
@@ -170,9 +175,10 @@ final class CommandDispatcher implements StateView {
     sessions.endEntry(entry.at());
     store.trimOutbox(outbox.trimmed()); // The store has the entry's own changes only now.
     // Advances the announced watermark: the outbox position and the times that peers may be sent.
-    // An entry that only records what peers sent is not announced, or two idle regions would answer
-    // each other without end. But changes from a peer can create changes of our own, so check for
-    // these too.
+    // An entry that only records what peers sent is not announced. Otherwise each message would
+    // cause an entry, and that entry a message, and two idle regions would answer each other
+    // without end. But a peer's changes can add changes of this region to the outbox, such as
+    // conflict records, and such an entry is announced all the same.
     if (hasOutboxChanges || entry.isAnnounced()) {
       time =
           new PartitionMetadata.Time(

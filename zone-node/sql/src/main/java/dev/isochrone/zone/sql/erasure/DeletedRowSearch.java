@@ -73,11 +73,19 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
       return list(reference.child(), ALL);
     }
     List<ScanRange> ranges = LookupRanges.of(lookup(reference, index, parents));
+    // The table's own key has no entries, so its ranges are ranges of rows. The range of all keys
+    // results if a value is too long for a key. The entries then exclude no row, and the table is
+    // listed directly.
     return (index.isKey() || ranges.equals(ALL))
         ? list(reference.child(), ranges)
         : byEntries(index, ranges);
   }
 
+  /**
+   * The lookup of the parents' children in an index of the child table. It uses those leading
+   * columns of the index that belong to the foreign key, with each parent's values of the
+   * corresponding columns.
+   */
   private static Lookup lookup(Reference reference, Index index, List<@Nullable Object[]> parents) {
     List<Integer> ofChild = reference.childColumns();
     List<Integer> ofParent =
@@ -132,7 +140,8 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   /**
    * Adds the last versions that the leader no longer has, from other replicas. A leader can lose
    * history, for example to a full disk, while other replicas go on showing it. Only they can tell
-   * whose child such a row was.
+   * whose child such a row was. The rows stay as they are if the leader has all their last versions
+   * ({@code isComplete}), if the search needs no field, or if the format level lacks that request.
    */
   private List<Listed> withLostVersions(Table table, List<Listed> rows) {
     List<Key> lost = rows.stream().filter(row -> !row.isComplete()).map(Listed::key).toList();
@@ -157,6 +166,7 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
         version -> EntryCodec.rowOf(new Row(entry.key(), version)));
   }
 
+  /** The stored fields that a search fetches: those of unique indexes and foreign keys. */
   private Set<String> fieldsOf(Table table) {
     return Stream.concat(
             table.allIndexes().stream().filter(Index::isUnique).map(Index::inputs),

@@ -89,10 +89,11 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
             .toList();
     for (RegionEntry home : homes) {
       for (PartitionEntry partition : home.layout().partitions()) {
+        // A merging partition has returned its slots to an ancestor.
         if (!partition.isMerging()) {
           var request = request(routes, home, partition).setPrefix(prefix);
-          // A position is "transaction/record", and "~" sorts after "/", so this skips all records
-          // of the transaction.
+          // A position is "transaction/record", and `after` names a transaction. "~" sorts after
+          // "/", so this skips all records of that transaction.
           partitions.add(
               pages(directory, home, request.setAfter(after.isEmpty() ? "" : after + "~")));
         }
@@ -151,7 +152,8 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
 
   /**
    * Turns the answer for a record into the write that replays it, and decrypts its documents. Empty
-   * if the row was erased. An answer without a base means that the row has changed since.
+   * if the row was erased: either the leader has left the version out, or the row's subject is
+   * erased. An answer without a base means that the row has changed since.
    */
   private Optional<RowReplay.Write> open(Entry entry, LostRecord record) throws RefusedException {
     if (!record.getState().equals(entry.state().name())) {
@@ -205,7 +207,11 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     var _ = callAll(LostRecordsGrpc.getMarkMethod(), entries, settlement != Settlement.DROP);
   }
 
-  /** Asks the leaders of these records, through elections and moves, until each has an answer. */
+  /**
+   * Asks the leaders of these records, through elections and moves, until each has an answer. A
+   * leader answers only for as many records as fit a page, so a batch can take several calls. Calls
+   * with an unknown outcome are repeated too.
+   */
   private Map<Entry, LostRecord> callAll(
       MethodDescriptor<LostRecordsRequest, LostRecordsAnswer> method,
       List<Entry> entries,

@@ -70,7 +70,11 @@ record LostRecordServer(
         .toList();
   }
 
-  /** Records are stored by row, so each page reads them all, and keeps the first by position. */
+  /**
+   * Lists a page of the records of rows whose home is this region. Records are stored by row, so
+   * each page reads them all, and keeps the first by position. It refuses unless the replica owns
+   * the rows of each such home, and has the same slots before and after the search.
+   */
   LostRecordsAnswer find() throws RefusedException {
     var page = new Page();
     checkSlots();
@@ -126,6 +130,9 @@ record LostRecordServer(
       records = leader.records().conflicts(table.id(), after, READ_AT_ONCE).orThrow();
       for (ConflictRecord record : records) {
         String position = positionOf(record);
+        // A record is listed if its position has the requested prefix and follows the previous
+        // page, no split has given its row away, and this region is the row's home now. Other
+        // regions store the record too, but only the home lists it.
         if (position.startsWith(request.getPrefix())
             && position.compareTo(request.getAfter()) > 0
             && OwnSlots.check(leader.metadata(), record.key()).isEmpty()
@@ -182,7 +189,9 @@ record LostRecordServer(
 
   /**
    * Returns the state, the lost version and the base for the first of the requested records, as
-   * many as fit a page. The versions are left out if an erasure may concern the row.
+   * many as fit a page. The versions are left out if an erasure may concern the row: the table is a
+   * dropped one whose successor has had an erasure ({@code hasErasedRows}), or an erasure has
+   * written the lost version or the present row.
    */
   LostRecordsAnswer read() throws RefusedException {
     LostRecordsAnswer.Builder answer = LostRecordsAnswer.newBuilder();
@@ -211,8 +220,12 @@ record LostRecordServer(
   /**
    * The version that the lost one had replaced, unless the row has certainly changed since.
    *
-   * @param previous the time of that version if it was lost too, and otherwise 0. A lost one counts
-   * only once it has been replayed
+   * <p>If that version was not lost, it is the present row, provided that the row's content is
+   * older than the lost version. A newer content means that the row was written after the failover.
+   * If that version was lost too, it counts only once it has been replayed, so that the
+   * transactions of one row are replayed in their order.
+   *
+   * @param previous the time of that version if it was lost too, and otherwise 0
    */
   private Optional<RowVersion> base(ConflictRecord record, long previous, Optional<RowVersion> row)
       throws RefusedException {
@@ -233,7 +246,9 @@ record LostRecordServer(
 
   /**
    * Searches this replica's history for the base of each record, and for whether the heir has
-   * completed its commit. This region need not be the home of the rows.
+   * completed its commit. This region need not be the home of the rows. The answer for a record
+   * stays empty if this replica lacks the record, or if residency forbids the rows of its home in
+   * the caller's region.
    */
   LostRecordsAnswer recall() throws RefusedException {
     LostRecordsAnswer.Builder answer = LostRecordsAnswer.newBuilder();
@@ -258,6 +273,8 @@ record LostRecordServer(
     Optional<RowVersion> base =
         previous == 0 ? past.base() : findPrevious(record, previous).map(ConflictRecord::loser);
     base.ifPresent(it -> answer.setBase(ProtoBytes.toProto(RecordCodec.encode(record.key(), it))));
+    // If history reaches back to before the lost version and has no base, the base is known too:
+    // the row did not exist.
     answer.setIsBaseKnown(base.isPresent() || (previous == 0 && past.reachesBack()));
     answer.setHasSurvived(past.isCompleted());
   }

@@ -156,6 +156,11 @@ public final class LockKeeper implements LockPeer {
     return find(claim.name()).await(claim);
   }
 
+  /**
+   * The keeper's answer to a request. It is valid only if the keeper knows all claims. For an
+   * advisory lock, this node's region must also be among those that grant such locks and have its
+   * region lease, and the locks of former such regions must have expired.
+   */
   private synchronized Vote vote(Claim claim) {
     followHome();
     boolean isValid =
@@ -186,8 +191,10 @@ public final class LockKeeper implements LockPeer {
 
   /**
    * Passes claims on to a node of this region that they have skipped. That node may lead a
-   * partition although the claim's gateway can't reach it, and a leader is still in touch with a
-   * majority of its region.
+   * partition although the claim's gateway can't reach it, and must learn of the lock to refuse
+   * writes. A leader is still in touch with a majority of its region, so a neighbor can reach it. A
+   * keeper that was skipped itself passes nothing on, so that two skipped nodes don't send a claim
+   * back and forth.
    */
   private void relay(List<Claim> claims, NodeId neighbor) {
     List<Claim> missed =
@@ -200,6 +207,11 @@ public final class LockKeeper implements LockPeer {
     }
   }
 
+  /**
+   * What another keeper collects from this one: all strong claims on tables, but of the claims on
+   * advisory locks only those of this node's own owners. It also names the tables that this node
+   * has visited.
+   */
   @Override
   public synchronized CompletableFuture<Optional<Collected>> collect() {
     return CompletableFuture.completedFuture(
@@ -316,7 +328,8 @@ public final class LockKeeper implements LockPeer {
 
   /**
    * Whether a transaction's writes to a table must be refused, because it has run during a lock on
-   * that table which has skipped its gateway.
+   * that table which has skipped its gateway. {@code fences} remembers such locks by their times,
+   * also after their end. The second test finds a lock that excludes writers and is held right now.
    */
   public boolean isFenced(TransactionId writer, int tableId) {
     if (fences.isEmpty()) {
@@ -366,9 +379,15 @@ public final class LockKeeper implements LockPeer {
   }
 
   /**
-   * Notices a change of the regions that grant advisory locks. If a new quorum could miss a lock
-   * that an old quorum has granted, votes are not valid until such locks have expired or been
-   * collected.
+   * Notices a change of the regions that grant advisory locks. A new quorum could miss a lock that
+   * an old quorum has granted, in two cases:
+   *
+   * <ul>
+   * <li>An old and a new quorum need not share a region ({@code meets} is false). Votes are then
+   * not valid until the old locks have expired.
+   * <li>The quorum no longer needs the required region. Votes are then not valid until the old
+   * locks have been collected, or have expired.
+   * </ul>
    *
    * <p>Without automatic failover, one <i>required</i> region grants the locks; with it, any
    * majority of the regions does. While that setting changes, a lock needs both, which is a

@@ -85,6 +85,8 @@ public final class StoreRecovery {
   private RecoveredStore open() throws IOException {
     checkpointFiles.deleteIncomplete();
     if (!Files.exists(replica.rebuildRequest()) && canTrustLiveStore()) {
+      // The marker now says that the store is open under this boot id. It must be written before
+      // the engine changes any file, or a power loss would leave a marker of a clean shutdown.
       writeMarker();
       Optional<RecoveredStore> recovered = openLiveStore();
       if (recovered.isPresent()) {
@@ -120,6 +122,8 @@ public final class StoreRecovery {
         PartitionMetadata metadata = StoreLoader.loadMetadata(engine);
         requireNotBehindCheckpoint(metadata);
         verifySessions(engine, metadata);
+        // This finds missing and truncated runs. They are a reason to give the files up only if
+        // another replica can replace them.
         if (isReplaceable.getAsBoolean()) {
           engine.verifyRoots();
         }
@@ -164,6 +168,7 @@ public final class StoreRecovery {
     disk.sync(replica.root());
     boolean hadStore = moveStoreAside();
     Optional<Path> checkpoint = findValidCheckpoint();
+    // The request has to stay until here, because verify is stricter while it exists.
     disk.delete(replica.rebuildRequest());
     if (checkpoint.isPresent()) {
       checkpointFiles.restore(checkpoint.get(), replica.liveStore());
@@ -222,8 +227,9 @@ public final class StoreRecovery {
    * replica can replace them.
    *
    * <p>The runs' blocks may be intact, but not match the <b>digest</b>, the sum of checksums that
-   * the partition expects. That is tolerated unless a rebuild was requested, because a fault of the
-   * software gives the wrong digest to all replicas, which would all give up their rows.
+   * the partition expects. A fault of the software would cause that in all replicas alike. If each
+   * then gave up its checkpoint, no replica would have the rows. So such a mismatch is tolerated
+   * unless a rebuild was requested, and only the records outside the runs must be intact.
    */
   private void verify(Path checkpoint) throws IOException {
     if (isReplaceable.getAsBoolean()) {

@@ -174,8 +174,15 @@ public final class ChangeSearch {
 
   /**
    * Lowers {@link #upTo} until only a few blocks have changes up to it, and returns these blocks.
-   * If the query allows it, the search also ends where the second segment after the position
-   * begins, so that it needs the indexes of few segments.
+   * It does so in two steps:
+   *
+   * <ol>
+   * <li>The search ends where the second segment after the position begins, so that it needs the
+   * indexes of few segments. That is allowed only if this time is not after {@code skipsUpTo},
+   * because the page may then have no change at all.
+   * <li>Of the blocks that can have changes of the region, it keeps as many as the page's size is
+   * worth, and ends where the last of them begins.
+   * </ol>
    */
   private List<Located> chooseBlocks() {
     List<Segment> all = view.series().segments();
@@ -225,6 +232,10 @@ public final class ChangeSearch {
     return entries;
   }
 
+  /**
+   * Remembers an entry's old row, which may be the new row of a change in this search. A version
+   * from before the feed's position can't be one, and is left out.
+   */
   private void keepRow(OldVersion entry) {
     entry
         .row()
@@ -232,6 +243,11 @@ public final class ChangeSearch {
         .ifPresent(row -> replaced.put(new RowAndVersion(entry.key(), row.version()), row));
   }
 
+  /**
+   * Takes an entry as an arrival if its version is of the region, and lies between the feed's
+   * position and the end of the search. Such an entry advances {@code seen} even if the query does
+   * not want its row, or its time is not after {@code since}.
+   */
   private void add(OldVersion entry) {
     FeedPosition position = StoredChange.positionOf(timeOf(entry), entry.key());
     if (entry.arrived().stamp().origin().equals(query.origin)
@@ -256,6 +272,8 @@ public final class ChangeSearch {
    * appears after the revert.
    */
   private HlcTimestamp timeOf(OldVersion entry) {
+    // A completion has a commit time (`until`) that is not after the stamp of the row that it
+    // replaces, the revert.
     boolean isCompletion =
         !entry.isOvertaken()
             && entry.row().filter(row -> !entry.until().isAfter(row.stampedAt())).isPresent();
@@ -280,8 +298,11 @@ public final class ChangeSearch {
     // If versions have arrived out of order, the entry's old row need not be the preceding version,
     // which must then be searched.
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
+    // An overtaken entry takes a search of history, which counts as the read of one block.
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
     Optional<StoredRow> before = isInOrder ? entry.row() : history.findBefore(entry);
+    // Both rows of a change count: the new one if no later change corrects it by the end of the
+    // cut, and the old one if a cut had taken it back before the new row's time.
     hasLateVersion |=
         history.isLate(entry, after)
             || before.filter(row -> history.isLate(key, row, after, after.time())).isPresent();

@@ -150,7 +150,8 @@ public interface KvEngine extends AutoCloseable {
   /** Describes the runs. Thread-safe. */
   default RunStatus runStatus() {
     long bytes = storedBytes();
-    // Without runs, all content counts as not yet converted into runs.
+    // Without runs, all content counts as not yet converted into runs. That figure is at least 1,
+    // because 0 means that the conversion is complete.
     return new RunStatus(Math.max(1, bytes), bytes, 0, OptionalLong.empty(), Optional.empty());
   }
 

@@ -107,6 +107,8 @@ final class Commits {
    */
   KvSnapshot snapshot() {
     while (true) {
+      // The first read of `lists` precedes the snapshot, and the second one follows it. If both are
+      // equal, the snapshot was taken while only these two lists could be stored.
       Lists before = lists;
       KvSnapshot snapshot = records.snapshot();
       boolean isTaken = false;
@@ -135,16 +137,20 @@ final class Commits {
    */
   void commit(RunList list, KvBatch batch, Runnable step) {
     Shared current = lists.current();
+    // The stored list need not be written again if it is unchanged. A batch that empties column
+    // families is an exception, because it may remove the stored list.
     if (list.equals(current.list) && batch.emptied().isEmpty()) {
       records.write(batch, step);
       return;
     }
     try {
+      // The names of new files must be durable before a stored list refers to them.
       files.syncNames();
     } catch (IOException e) {
       throw new StoreException(Problem.IO, "could not sync the directory of the runs", e);
     }
     Shared next = new Shared(list);
+    // Readers must know the next list before any snapshot of the records can contain it.
     lists = new Lists(current, next);
     records.write(
         batch.with(List.of(new KvChange.Put(ColumnFamily.META, RunList.KEY, list.encode()))), step);

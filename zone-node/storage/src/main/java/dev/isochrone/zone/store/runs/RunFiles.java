@@ -135,6 +135,12 @@ final class RunFiles {
     }
   }
 
+  /**
+   * Reads and decodes a block. Files are deleted and closed without regard to readers whose
+   * snapshot is closed. So it checks after the read, and after a failure, that the file is still in
+   * use. Otherwise such a reader could return another file's bytes, or report a deleted file as
+   * damage.
+   */
   <T> T read(Path file, BlockHandle block, byte[] into, Decoder<T> decoder) {
     try {
       ByteBuffer stored = open.read(file, block, into);
@@ -196,7 +202,10 @@ final class RunFiles {
     return unrepairedDamage;
   }
 
-  /** Whether the store can go on after this failure, because only a read of a run has failed. */
+  /**
+   * Whether the store can go on after this failure, because only a read of a run has failed, and no
+   * repair is arranged for which the store would have to stop.
+   */
   boolean isPassable(StoreException failure) {
     return damage == null && failure.getCause() instanceof ReadFailure;
   }
