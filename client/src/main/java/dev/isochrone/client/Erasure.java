@@ -71,6 +71,7 @@ final class Erasure {
   private final Set<Integer> homeVersions = new HashSet<>();
   /**
    * The related tables, such as restored copies, that keep their rows, as the nodes report them.
+   * Each is named by its number as a copy of the original table.
    */
   private final Set<Long> spared = new TreeSet<>();
   /** How many rows were erased so far. */
@@ -111,9 +112,9 @@ final class Erasure {
       var unused = records.with(WriteConcern.ALL).put(key, byName);
     } else if (earlier.stream()
         .allMatch(row -> row.fields().containsKey(ErasureRecord.IS_DUPLICATE))) {
-      // Marks the record by name as needed only by 0.3.0. An earlier record without that mark is
-      // not overwritten, because it may be the only record of an erasure in another table of this
-      // name.
+      // Marks the record by name as needed only by 0.3.0. This runs if there is no earlier record,
+      // or if that has the mark too. An earlier record without the mark is not overwritten, because
+      // it may be the only record of an erasure in another table of this name.
       var unused =
           records
               .with(WriteConcern.ALL)
@@ -174,6 +175,9 @@ final class Erasure {
   /**
    * Whether the table was restored below format level 4, and so has no record of its origin. Only
    * its name then relates it to its backup, so restores need the erasure's record by name.
+   *
+   * <p>That is so if the table's own attributes show no restore, but the backups' table of state
+   * has the mark of one. A caller that may not read that table gets false.
    */
   private boolean isRestoredWithoutAncestry() throws RefusedException {
     if (table.attributes().ancestry().isRestored()
@@ -191,6 +195,11 @@ final class Erasure {
     }
   }
 
+  /**
+   * Erases the rows in each of their homes. A row that moves meanwhile could leave a home before
+   * its turn, and reach one that has had its turn. So a pass counts only if every answer names the
+   * home version with which it began.
+   */
   private void eraseEverywhere() throws RefusedException, InterruptedException {
     for (int pass = 0; pass < PASSES_MAX; pass++) {
       client.awaitDirectory(any -> true); // A region may have joined, which moves no homes.
@@ -212,8 +221,10 @@ final class Erasure {
   }
 
   /**
-   * The home regions to which the erasure goes. The prefix contains key values, so it is sent only
-   * to residency domains that may have such keys.
+   * The home regions to which the erasure goes. If the prefix has a whole partition key, and the
+   * table has homes, that is the one home of that key. Otherwise it is all homes. But the prefix
+   * contains key values, so with residency by home it is sent only to the domains that may have
+   * such keys.
    */
   private Collection<Region> homes(Directory directory) throws RefusedException {
     TableSpec present = directory.table(table.id()).orElse(table);

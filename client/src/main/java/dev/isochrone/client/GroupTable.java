@@ -49,7 +49,8 @@ record GroupTable(IsochroneClient client, Table table) {
   /**
    * Reads the group's feed; empty if the group has no definition yet. The followed table may have
    * been renamed, or replaced by a load. So it is looked up by the table id in the positions'
-   * tokens (0 if none has a token), and then by the identity in the definition.
+   * tokens, and then by the identity in the definition, which stays the same through loads. If the
+   * tokens differ, the lowest id counts, and 0 if there is no token.
    */
   Optional<Source> findSource() throws RefusedException {
     Optional<Document> row = table.get(DEFINITION, Consistency.STRONG).document();

@@ -318,7 +318,11 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
-  /** Waits until this client and the nodes that answer have a change, or the timeout has passed. */
+  /**
+   * Waits until this client has a change of the directory, and so has every node that answers, or
+   * until the timeout has passed. It does not ask the nodes of a failed-over region ({@code
+   * counts}). A timeout is not reported.
+   */
   void awaitDirectory(Predicate<Directory> hasChange) throws InterruptedException {
     TimeLimit deadline = newDeadline();
     while (!(fetchDirectories(nodes(this::counts), deadline).values().stream().allMatch(hasChange)
@@ -409,8 +413,12 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /**
-   * Repeats a call that was refused for lack of a leader, for half of the timeout. The other half
-   * is for the last attempt, whose outcome would be unknown if the deadline ended it.
+   * Repeats a call during an election. It sends the call again if the refusal allows another
+   * attempt ({@code LATER} or {@code ELSEWHERE}), and one of the servers has found no leader, or
+   * only a former one.
+   *
+   * <p>Attempts begin only in the first half of the timeout. The other half is for the last
+   * attempt, whose outcome would be unknown if the deadline ended it.
    */
   private <Q, A, V> V askAcrossElection(
       MethodDescriptor<Q, A> method,
@@ -452,7 +460,8 @@ public final class IsochroneClient implements AutoCloseable {
 
   /**
    * Like {@link #askNow}, but asks again while a server catches up, as after its start or during a
-   * split.
+   * split. It repeats the call until the timeout if any server has answered {@code NOT_READY} or
+   * {@code NOT_LEADER}, unless the call's final refusal is permanent.
    */
   <Q, A, V> V askUntilReady(
       List<Address> servers,
@@ -556,7 +565,10 @@ public final class IsochroneClient implements AutoCloseable {
     return new Interiors(diagnostics());
   }
 
-  /** Creates a call that tries one server after another. */
+  /**
+   * Creates a call that tries one server after another. The name has nothing to do with the
+   * failover of a region.
+   */
   <Q, A, V> AnyServerCall<Q, A, V> failoverCall(
       MethodDescriptor<Q, A> method,
       Q request,
@@ -755,8 +767,13 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /**
-   * Asks the nodes until those of the awaited regions have confirmed, or the timeout has passed.
-   * Returns all that have not confirmed.
+   * Asks the nodes of all regions until those of the awaited regions have confirmed, or the timeout
+   * has passed. A node that has confirmed is not asked again. Returns all that have not confirmed,
+   * including those of regions that were not awaited.
+   *
+   * @param ask asks these nodes once, and returns their answers. A node without an answer is asked
+   * again
+   * @param confirms whether an answer is a confirmation
    */
   <V> SortedSet<NodeId> awaitNodes(
       BiFunction<List<NodeEntry>, TimeLimit, Map<NodeId, V>> ask,

@@ -245,9 +245,13 @@ public final class RowScan implements AutoCloseable {
   }
 
   /**
-   * Whether the server has sent everything that it can: it does not hold the next partition, or its
-   * snapshot has become too old. That is no failure, so the scan opens a new stream without a
-   * delay. It holds only if this stream has delivered a page, and any replica may serve the scan.
+   * Whether the server has sent everything that it can: it does not hold the next partition ({@code
+   * NOT_LEADER}), or its snapshot has become too old ({@code STALE}). That is no failure, so the
+   * scan opens a new stream without a delay.
+   *
+   * <p>It holds only if this stream has delivered a page. Otherwise the scan could go from server
+   * to server without progress and without a pause. It also holds only if any replica may serve the
+   * scan. If a leader must, the refusal goes through the retries, which look for that leader.
    */
   private boolean isContinuedElsewhere(Refusal refusal) {
     boolean ended = refusal.code() == RefusalCode.NOT_LEADER || refusal.code() == RefusalCode.STALE;
@@ -279,8 +283,9 @@ public final class RowScan implements AutoCloseable {
   private ScanPage<ScannedRow> accept(ScanPage<ScannedRow> newPage) {
     retryState = null; // The page arrived, so the next failure starts with fresh retries.
     boolean isOneMoment = options.level().filter(ReadLevel::isPast).isPresent();
-    // A new stream in the middle of a partition reads at another log position. That does not matter
-    // to a read of the past, whose moment stays the same.
+    // A new stream in the middle of a partition reads at another log position. `page` is still the
+    // previous page here, and null at the start of the scan. The position does not matter to a read
+    // of the past, whose moment stays the same.
     resumeCount += isNewStream && page != null && !isOneMoment && !endsPartition(page) ? 1 : 0;
     isNewStream = false;
     receivedRows += newPage.rows().size();
@@ -309,6 +314,11 @@ public final class RowScan implements AutoCloseable {
             refusal -> false);
   }
 
+  /**
+   * Ends the refused stream, and prepares the next attempt. If the client has a newer directory
+   * than when the retries began, this opens no stream: {@code fetch} starts afresh with a new
+   * route. Otherwise it takes the retry state's next step, which opens a stream or throws.
+   */
   private void retryElsewhere(Refusal refusal, TimeLimit deadline)
       throws InterruptedException, RefusedException {
     closeStream();
@@ -357,6 +367,8 @@ public final class RowScan implements AutoCloseable {
       throw refresh.refusal().asException();
     }
     ScanRoute next = route();
+    // A second refusal for an old directory would end the scan. If this refresh shows a new home,
+    // the rows are moving, so allow another one.
     if (route != null && next.routedBy().homeEpoch() != route.routedBy().homeEpoch()) {
       retryState().onHomeChanged();
     }
@@ -384,6 +396,10 @@ public final class RowScan implements AutoCloseable {
             found.candidates(), dispatcher.directories().routingTable(), Slot.FIRST);
   }
 
+  /**
+   * The servers for the rest of the scan: those of the slot at which the last page has ended, or
+   * else of {@code firstSlot}.
+   */
   private ScanRoute route() throws RefusedException {
     return ScanRoute.find(
             routes.get().orThrow(),

@@ -169,7 +169,13 @@ public final class LinkSender {
     return error;
   }
 
-  /** When the next tick is due at the latest; empty if no timer is running. */
+  /**
+   * When the next tick is due at the latest; empty if no timer is running.
+   *
+   * <p>The end of a pacing pause counts if a batch could then be sent, and it comes before the
+   * deadline. While the link streams, the deadline counts only if it waits for the peer: for an
+   * acknowledgement, or for room in the send buffer.
+   */
   public OptionalLong tickDueNanos() {
     if (isPacing() && !window.isFull() && nextBatchNanos - deadlineNanos < 0) {
       return OptionalLong.of(nextBatchNanos);
@@ -188,8 +194,9 @@ public final class LinkSender {
       case SenderEvent.OutboxAdvanced advanced -> {
         announced = announced.later(advanced.announced());
         settled = Math.max(settled, advanced.settled());
-        // Track the last sequence separately. Before a copy of all rows, the new watermark has no
-        // closed timestamp, so `announced` keeps the old one.
+        // Track the last sequence separately. Until a peer's copy of all rows is complete, the new
+        // announcement has no closed timestamp. `later` then keeps the old announcement, and with
+        // it the old sequence.
         outboxLast = Math.max(outboxLast, advanced.announced().sequence());
       }
       case SenderEvent.Read read -> read(read.slice());
@@ -252,6 +259,10 @@ public final class LinkSender {
     actions.add(new SenderAction.Open(session));
   }
 
+  /**
+   * Begins to stream after the peer's cursor. The welcome is invalid if the stream is not opening,
+   * if the peer claims more than the outbox has, or if it grants no credit.
+   */
   private void onWelcome(SenderEvent.Welcomed welcome) {
     long applied = welcome.applied().cursor();
     if (phase != Phase.OPENING || applied > outboxLast || welcome.credits() < 1) {
@@ -263,12 +274,15 @@ public final class LinkSender {
       return;
     }
     phase = Phase.STREAMING;
+    // The announcement is replaced and not merged, because it can close an earlier time than before
+    // if the peer gets a copy of all rows.
     announced = welcome.announced().orElse(announced);
     window.open(applied, Math.min(welcome.credits(), config.batchesMax()));
     writable = true;
     resumed = false;
     // The peer may have lost a part of what it had before.
     acknowledged = Math.min(acknowledged, applied);
+    // MIN means that the peer has named no frontier.
     if (welcome.applied().frontier().isAfter(HlcTimestamp.MIN)) {
       frontier = welcome.applied().frontier();
     }
@@ -276,8 +290,10 @@ public final class LinkSender {
   }
 
   /**
-   * Closes the stream and reports the difference. No change is sent, because the peer would mistake
-   * new changes for those that it has.
+   * Closes the stream and reports how the peer's history differs from that of the outbox. Either
+   * the peer lacks changes that the outbox no longer has, or it has changes that this partition has
+   * lost. No change is sent. In the second case, new changes reuse the lost sequences, and the peer
+   * would mistake them for those that it has.
    */
   private void onDiverged(SenderEvent.Diverged diverged) {
     if (phase != Phase.OPENING) {
@@ -456,6 +472,8 @@ public final class LinkSender {
     nextBatchNanos = nowNanos + (hasBacklog ? 0 : window.pauseNanos());
     Freeze freeze = announced.freeze().later(slice.freeze());
     boolean isWithheld = announced.freeze().isWithheld() || slice.freeze().isWithheld();
+    // The interval counts the changes that residency holds back. The 0 says that none go elsewhere:
+    // the batch is for the peer's whole region.
     ChangeBatch batch =
         new ChangeBatch(
             source,

@@ -82,7 +82,11 @@ public final class RegionReceiver {
     final SortedMap<Integer, List<Change>> rows;
     final Map<Integer, Inbox.Applied> answers = new HashMap<>();
 
-    /** The answer of the partitions without rows. */
+    /**
+     * The answer to the advance, for the partitions without rows. If every partition has rows, the
+     * round needs no advance, and this begins as {@code NEUTRAL}, which changes no answer that it
+     * is joined with.
+     */
     Optional<Inbox.Applied> ofOthers = Optional.empty();
 
     boolean isAdvanceSent;
@@ -154,7 +158,8 @@ public final class RegionReceiver {
 
   /**
    * Splits the open batches again if slots have moved. Only unchanged partitions keep their
-   * answers.
+   * answers. Each round is replaced by a new object, so its advance is sent again, and answers that
+   * are still under way are ignored, because their rounds are no longer in the list.
    */
   public void follow(Layout next) {
     if (next.version() == layout.version()) {
@@ -203,6 +208,13 @@ public final class RegionReceiver {
    * whose parts are still under way, or else of the last joinable round. The partitions with rows
    * in that round are left out, because their parts take them just as far. A partition with rows in
    * an earlier round moves on from the end of its last part, which {@code after} names.
+   *
+   * <p>For example, the rounds (10, 20] and (20, 30] are open. Partition 2 has answered its part of
+   * the first, and partition 3 has not answered its part of the second. The advance takes partition
+   * 2 from 20 to 30, leaves out partition 3, and takes all others from 10 to 30.
+   *
+   * <p>A part that was answered with {@code HANDING_OVER} does not count as under way, so that the
+   * other partitions continue.
    */
   public Optional<DueAdvance> takeAdvance() {
     List<Round> open = joinable();
@@ -246,6 +258,7 @@ public final class RegionReceiver {
     complete(rounds.size(), Outcome.refused(first));
   }
 
+  /** The advance to the end of a round; empty if the round has had its advance, or needs none. */
   private Optional<DueAdvance> advanceTo(
       Round round, SortedMap<Integer, Long> after, boolean expectsGap) {
     if (round.isAdvanceSent || round.ofOthers.isPresent()) {
@@ -266,6 +279,9 @@ public final class RegionReceiver {
   /**
    * Builds a partition's next part, by joining its rows of the waiting rounds. With a log entry for
    * each round, a slow partition would lag by as many commits as the link has credits.
+   *
+   * <p>The first round is always taken. The part ends before a round that would make it too large,
+   * or that is applied differently.
    */
   private Part nextPart(int partition, long from, List<Round> waiting) {
     List<Round> joined = new ArrayList<>();
@@ -292,6 +308,7 @@ public final class RegionReceiver {
   private void onPartAnswer(List<Round> joined, int partition, Outcome<Inbox.Applied> answer) {
     inFlight.remove(partition);
     Round last = joined.get(joined.size() - 1);
+    // The round is gone if the link has ended, or `follow` has replaced it.
     if (rounds.contains(last)) {
       check(last, answer, /* expectsGap= */ false)
           .ifPresentOrElse(
@@ -357,7 +374,7 @@ public final class RegionReceiver {
     }
   }
 
-  /** The sequence that all partitions have reached. */
+  /** The sequence that all partitions have reached: where the oldest open batch begins. */
   private long start() {
     return rounds.get(0).batch.orElseThrow().interval().from();
   }
@@ -377,7 +394,12 @@ public final class RegionReceiver {
     return rounds;
   }
 
-  /** Whether a partition without rows in the earlier batch learns all of it from the later one. */
+  /**
+   * Whether a partition without rows in the earlier batch learns all of it from the later one. The
+   * later batch must continue the earlier one's interval, from the same source, and its closed and
+   * resolved timestamps must be no earlier. Both must also agree on whether the freeze is
+   * <i>withheld</i>, the mark of a sender that may have started from older disks.
+   */
   private static boolean supersedes(ChangeBatch later, ChangeBatch earlier) {
     return later.interval().from() == earlier.interval().to()
         && !earlier.closed().isAfter(later.closed())

@@ -166,6 +166,10 @@ public final class RetryState {
     return new RetryStep.Fail(finalRefusal(refusal));
   }
 
+  /**
+   * Handles a refusal of the kind {@code ELSEWHERE}: refreshes the directory if that is too old,
+   * follows the refusal to the server that it names, or else tries the next candidate.
+   */
   private RetryStep onRedirect(Refusal refusal) {
     // The row's former home has confirmed that no attempt took effect, so the outcome is known
     // again.
@@ -174,8 +178,9 @@ public final class RetryState {
       directoryRefreshed = true;
       return new RetryStep.RefreshDirectory(endpoint, refusal);
     }
-    // One refresh must cure an old directory. A second such refusal ends the request, unless the
-    // row's home has changed meanwhile.
+    // The directory is too old if the table's rule has changed, or if the server is not the home
+    // and names no other server. One refresh must cure that. A second such refusal ends the
+    // request, unless the row's home has changed meanwhile.
     boolean directoryIsOld =
         refusal.code() == RefusalCode.RULE_CHANGED
             || (refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isEmpty());
@@ -193,6 +198,7 @@ public final class RetryState {
     if (refusal.endpoint().isEmpty()) {
       return nextOrPause(refusal);
     }
+    // Servers that keep redirecting to each other are in an election, so wait for its end.
     if (redirectsThisRound == limits.redirectsMax()) {
       return pause(endpoint, refusal, pauses / SEARCHES_PER_DOUBLING);
     }
@@ -214,6 +220,10 @@ public final class RetryState {
     };
   }
 
+  /**
+   * Sends to the next candidate that this round has not asked. If there is none, pauses, and begins
+   * a new round with the candidate after the last one.
+   */
   private RetryStep nextOrPause(Refusal refusal) {
     Optional<Endpoint> untried = nextUntried();
     if (untried.isPresent()) {
@@ -234,6 +244,13 @@ public final class RetryState {
     return Optional.empty();
   }
 
+  /**
+   * Begins a new round with this server after a pause, or fails once the request has used all its
+   * pauses. The pause is a random time between half of the backoff and all of it, or the delay that
+   * the refusal asks for if that is longer.
+   *
+   * @param doublings how often the first backoff is doubled
+   */
   private RetryStep pause(Endpoint server, Refusal refusal, int doublings) {
     if (pauses == limits.pausesMax()) {
       return fail(refusal);

@@ -104,6 +104,7 @@ final class GroupGate implements ServerInterceptor {
           }
         };
     return new SimpleForwardingServerCallListener<>(next.startCall(answeringCall, headers)) {
+      /** The group of the last message; null if the message names none. */
       private @Nullable ByteString group;
       private @Nullable RequestVoteRequestProto vote;
       private boolean isRejected;
@@ -123,6 +124,7 @@ final class GroupGate implements ServerInterceptor {
         if (group != null && isFromLeader(message) && starting.contains(group)) {
           reject("the group member is starting");
         } else {
+          // The acknowledgement of this request can extend the leader's lease, so votes must wait.
           if (group != null && message instanceof AppendEntriesRequestProto append) {
             hold(group).onLeader(append.getLeaderTerm());
           }
@@ -145,7 +147,8 @@ final class GroupGate implements ServerInterceptor {
 
       /**
        * Lets Ratis finish the call. A real vote, unlike a pre-vote, first waits until no leader can
-       * have a lease.
+       * have a lease. The wait releases the group's lock. The vote is rejected if a leader keeps
+       * sending requests meanwhile, or the candidate has given up. All other calls pass at once.
        */
       private void endRequest() {
         RequestVoteRequestProto request = vote;
@@ -163,8 +166,8 @@ final class GroupGate implements ServerInterceptor {
 
   /**
    * Removes the call id from a refusal of a former leader's request, so that this leader can't
-   * match the refusal to its request. Otherwise Ratis would extend that leader's lease before it
-   * steps down.
+   * match the refusal to its request. Otherwise Ratis would count the refusal as an answer to that
+   * request, and extend the former leader's lease before it steps down.
    */
   private static <A> A withoutCallId(ServerCall<?, A> call, AppendEntriesReplyProto refusal) {
     AppendEntriesReplyProto.Builder anonymous = refusal.toBuilder();

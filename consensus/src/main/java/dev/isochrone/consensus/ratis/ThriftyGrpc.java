@@ -62,7 +62,10 @@ public final class ThriftyGrpc implements RpcType {
     private final Parameters parameters;
     private final CutLogGuard guard;
 
-    /** Whether a follower of this leader pauses. */
+    /**
+     * For each leader, whether one of its followers pauses. Its appenders share the flag, because
+     * two pauses at once would stop the commits.
+     */
     private final Map<LeaderState, AtomicBoolean> isPausing =
         Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -116,6 +119,10 @@ public final class ThriftyGrpc implements RpcType {
       this.pauses = new FollowerPauses(isAnyPausing);
     }
 
+    /**
+     * The real transport. The server has the {@link ElectionGuard}'s proxy in its place, but Ratis'
+     * appender needs the transport's own class.
+     */
     @Override
     public GrpcServicesImpl getServerRpc() {
       return ((ElectionGuard)
@@ -129,10 +136,14 @@ public final class ThriftyGrpc implements RpcType {
     }
 
     /**
-     * Adds to the request how many committed entries its list of members covers. The commit index
-     * is read before Ratis reads the members, so that the list is at least that recent. The durable
-     * position counts as committed too: after a start, the state can be ahead of the commit index,
-     * which may not advance without this follower.
+     * Adds to the request how many committed entries its list of members covers. A state does not
+     * name the members, so the follower may install one only once it has a list that is as recent.
+     * With an older list, it could become the leader and undo a change of members.
+     *
+     * <p>The commit index is read before Ratis reads the members, so that the list is at least that
+     * recent. The durable position counts as committed too. After a start, the state can be ahead
+     * of the commit index. That index may be unable to advance without this follower, which would
+     * in turn wait for a list that covers the state.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
@@ -162,9 +173,9 @@ public final class ThriftyGrpc implements RpcType {
     }
 
     /**
-     * Pauses if the commits do not need this follower. Ratis calls this on the appender's thread
-     * after each request, without locks. Returning a longer wait would not do, because each new
-     * entry ends that wait.
+     * Pauses if the commits do not need this follower, which shows in a commit index beyond what
+     * the follower has. Ratis calls this on the appender's thread after each request, without
+     * locks. Returning a longer wait would not do, because each new entry ends that wait.
      */
     @Override
     public long getWaitTimeMs() {

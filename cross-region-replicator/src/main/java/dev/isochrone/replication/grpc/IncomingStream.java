@@ -129,6 +129,8 @@ final class IncomingStream implements StreamObserver<FromSender> {
       Consumer<Link> handler = decode(each);
       syncContext.executeLater(() -> findLink(each).ifPresent(handler));
     }
+    // This event runs after those of the message. It requests the next message, unless the budget
+    // is used up. In that case the result of a proposal requests it later.
     syncContext.executeLater(() -> {
       isPaused = true;
       resumeIfPossible();
@@ -136,6 +138,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
     context.batching().run().execute(syncContext::drain);
   }
 
+  /**
+   * Decodes and checks a message on gRPC's thread. Returns what to do with its link, which runs
+   * later in {@code syncContext}.
+   */
   private Consumer<Link> decode(FromSender message) {
     return switch (message.getMessageCase()) {
       case HELLO ->
@@ -174,6 +180,11 @@ final class IncomingStream implements StreamObserver<FromSender> {
         : Optional.ofNullable(links.get(message.getLink()));
   }
 
+  /**
+   * Requests the next message if that is due, and either the shared budget has room or this stream
+   * has no open proposal. So a stream waits only while it has a proposal, whose result calls this
+   * again. No other stream needs to wake it.
+   */
   private void resumeIfPossible() {
     if (isPaused && !ended && (proposals == 0 || context.freeBytes().get() > 0)) {
       isPaused = false;
@@ -191,6 +202,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
     syncContext.execute(() -> end(Status.OK));
   }
 
+  /**
+   * Merges the sender's clock reading into this node's clock, and then decompresses and validates
+   * the batch. Refuses a batch whose reading is too far ahead.
+   */
   private Outcome<ChangeBatch> inspect(Batch batch) {
     Optional<Refusal> refusal = ReplicationWire.sentAt(batch).fold(this::observe, Optional::of);
     if (refusal.isPresent()) {
@@ -276,6 +291,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
           outcome -> step(new ReceiverEvent.HelloReceived(hello, outcome)));
     }
 
+    /**
+     * Gives an event to the receiver, and performs its actions. A link that has ended is forgotten,
+     * and the only link of a stream without bundles ends the stream too.
+     */
     void step(ReceiverEvent event) {
       receiver.on(event).forEach(this::perform);
       if (receiver.isEnded() && links.remove(number, this) && number == ONLY_LINK) {

@@ -102,7 +102,14 @@ public final class ControlPlane {
     this.clock = clock;
   }
 
-  /** Creates the cluster if it does not exist yet, and returns its id. */
+  /**
+   * Creates the cluster if it does not exist yet, and returns its id. A new cluster begins at the
+   * newest format level.
+   *
+   * <p>It is refused if this controller has no directory, but a node has reported a copy of one.
+   * The controller may then have lost its disk, and must not found a second cluster beside the
+   * first.
+   */
   public CompletableFuture<Outcome<ClusterId>> init(ClusterInit request) {
     if (!request.name().equals(identity.clusterName())) {
       return refused(
@@ -182,8 +189,12 @@ public final class ControlPlane {
   }
 
   /**
-   * The cluster directory for a node. Refused while the controllers' directory is older than one
-   * that a server has, because a node without a directory would accept it.
+   * The cluster directory for a node. Refused while the controllers' global directory is older than
+   * one that a server has, or their region directory has reverted. A node that has no directory yet
+   * could not notice that, and would accept the old one.
+   *
+   * <p>Only a node of this cluster can teach the guard a version. A version of another cluster says
+   * nothing about this directory, and could block its changes.
    *
    * @param known the version that the node has
    */
@@ -199,8 +210,10 @@ public final class ControlPlane {
   }
 
   /**
-   * Refuses if the region directory went back in time. Only its leader can tell, because a follower
-   * may just lag behind.
+   * Refuses if the region directory went back in time. A region <b>publishes</b> its nodes and
+   * partitions by copying them into the global directory. So the region directory has reverted if
+   * the global one has a newer copy. Only the region directory's leader can tell, because a
+   * follower may just lag behind.
    */
   public Optional<Refusal> checkRegionReverted() {
     // Read the global directory first. A region publishes a change only after it has made it, so
@@ -232,6 +245,7 @@ public final class ControlPlane {
   public CompletableFuture<Outcome<GlobalDirectoryState>> createTable(
       ClusterId cluster, GlobalDirectoryCommand command, int lastTableId) {
     if (checkCluster(cluster).isEmpty()) {
+      // The version 0 stands for unknown, so the guard learns only the table id.
       revertGuard.learn(new DirectoryVersion(0, lastTableId));
     }
     return change(cluster, command);

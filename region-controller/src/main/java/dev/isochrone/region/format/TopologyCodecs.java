@@ -170,8 +170,11 @@ final class TopologyCodecs {
           int number = marked & ~CHILD;
           int id = number & 0xffff;
           int upper = number >>> 16;
+          // `number == marked` says that CHILD is not set. Such a partition is its own parent.
           int markedParent = number == marked ? id : from.u16();
           int parent = number == marked ? id : markedParent & ~FORKED;
+          // Invalid are: upper bits without SHARED_LOG, a shared log whose id is not below the
+          // partition's, and a child whose parent's id is not below its own.
           if (number > 0xffff
               || (number < 0 && (upper & 0x7fff) >= id)
               || (number != marked && parent >= id)) {

@@ -96,7 +96,7 @@ final class StandbyPolicy {
     if (choice.isChanging()) {
       StandbyChoice ended = choice.ended();
       // The regions that must catch up: the next standbys, and the barred regions whose bar this
-      // change ends.
+      // change ends. DDL skips all other barred regions.
       List<RegionEntry> next = new ArrayList<>(standbys.of(region, ended));
       choice.barred().stream()
           .filter(barred -> !choice.skips(barred))
@@ -105,6 +105,8 @@ final class StandbyPolicy {
       if (isAnyIn(next, away)) {
         return choice.givenUp();
       }
+      // Commits from the home version `since` on need the next standbys anyway. So the change can
+      // end once these regions also have all commits from before that version.
       return next.stream()
               .allMatch(each -> earlierCommits.areIn(each, region, choice.since(), nodes))
           ? ended
@@ -112,8 +114,9 @@ final class StandbyPolicy {
     }
     earlierCommits.clear();
     Set<Region> unfit = withBarredElsewhere(away, directory);
-    // A change begins if an avoided region is fit again, or a present standby is unfit. All
-    // standbys after the change must be keeping up.
+    // A change begins if an avoided region is fit again, or a present standby is unfit. So a region
+    // that is unfit, but is no standby, begins no change. All standbys after the change must be
+    // keeping up.
     boolean begins =
         !unfit.equals(choice.avoided())
             && (!unfit.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), unfit))
@@ -142,6 +145,8 @@ final class StandbyPolicy {
     unfit.removeAll(versions.standbysOf(region).barred());
     unfit.remove(region);
     unfit.addAll(away);
+    // An avoided region still inherits if no other one can. If that would happen, avoiding the
+    // barred regions gains nothing, and only those that are away count.
     List<RegionEntry> instead = new Standbys(directory).of(region, StandbyChoice.avoiding(unfit));
     return isAnyIn(instead, unfit) ? away : unfit;
   }
@@ -160,6 +165,7 @@ final class StandbyPolicy {
     return next;
   }
 
+  /** Whether a region would by default inherit this region's rows of any table. */
   private boolean isHeir(Region other, Directory directory) {
     Standbys standbys = new Standbys(directory);
     return directory.tables().values().stream()
@@ -194,6 +200,7 @@ final class StandbyPolicy {
     long enough = resolvedMillis.values().stream().reduce(0L, Math::max) - patience.toMillis() / 2;
     Set<Region> away = new HashSet<>();
     resolvedMillis.forEach((other, millis) -> {
+      // A time of 0 means that nothing is known to have arrived, which counts as lagging.
       if (millis > Math.max(0, enough) && !versions.isFailedOver(other)) {
         lagging.remove(other);
       } else if (lagging.computeIfAbsent(other, any -> TimeLimit.in(patience, ticker)).isExpired()

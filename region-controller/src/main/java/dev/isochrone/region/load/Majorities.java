@@ -126,6 +126,10 @@ final class Majorities {
     return true;
   }
 
+  /**
+   * The region that has the majority in the quarter that has not ended yet. Writes from an unknown
+   * region count in the total, but for no region.
+   */
   private Optional<Map.Entry<Region, Count>> findMajority(Tally tally) {
     return tally.byCaller.entrySet().stream()
         .filter(by -> 100 * by.getValue().estimated() >= settings.majorityPercent() * tally.all)
@@ -159,6 +163,11 @@ final class Majorities {
         .toList();
   }
 
+  /**
+   * The majority of some rows; empty if they have none, or if it has had only one quarter, whose
+   * end is then the start of the present one. A present quarter without writes does not speak
+   * against the majority, so that still counts as current.
+   */
   private Optional<Majority> describe(Rows rows, Tally tally) {
     Region region = tally.region;
     if (region == null || tally.since == quarterStart) {

@@ -53,7 +53,12 @@ public final class LogSpreading {
   /** By node, the number of slots that it shall store. */
   private final Map<NodeId, Integer> slots = new HashMap<>();
 
-  /** A possible step, and how much emptier the receiving node is per weight. */
+  /**
+   * A possible step. The step with the greatest gain is chosen.
+   *
+   * @param gain for a move, the result of the method {@code gain}; for a division, how much lower
+   * the receiving node's load is than the giving node's
+   */
   private record Candidate(RegionDirectoryCommand step, double gain) {}
 
   private LogSpreading(RegionEntry region, Set<NodeId> unavailable) {
@@ -86,7 +91,8 @@ public final class LogSpreading {
 
   /**
    * The partition to split so that the two most uneven nodes can be evened out: the smallest one
-   * that could go from the fuller node to the emptier one. Empty while a move or division is due.
+   * that could go from the fuller node to the emptier one, and has more than one slot. Empty while
+   * a move or division is due.
    */
   public static Optional<Obstacle> findObstacle(RegionEntry region, Set<NodeId> unavailable) {
     if (next(region, unavailable).isPresent()) {
@@ -115,7 +121,10 @@ public final class LogSpreading {
     return obstacles.stream();
   }
 
-  /** How many nodes of a zone can get rows: one for each log, after all divisions. */
+  /**
+   * How many nodes of a zone can get rows: one for each log, after all divisions. A log can be
+   * divided until each part has only {@code sharingMin} partitions.
+   */
   public static int usableNodes(Layout layout) {
     return layout.partitions().stream()
         .filter(partition -> partition.log() == partition.id())
@@ -155,8 +164,12 @@ public final class LogSpreading {
 
   /**
    * The divisions of a log after which the new log can move to an emptier node. The new log gets
-   * all that shall go there, so that a node has few logs: about as many slots as bring one of the
-   * two nodes to the mean load.
+   * all that shall go there, so that a node has few logs.
+   *
+   * <p>{@code wanted} is that number of slots: the smaller of what the fuller node has above the
+   * mean load, and what the emptier node lacks to it. The mean is that of the fuller node and its
+   * possible receivers. Of the parts whose move would be worthwhile, the one nearest to this size
+   * is chosen.
    */
   private List<Candidate> divisions(List<PartitionEntry> sharing) {
     int log = sharing.get(0).log();
@@ -183,7 +196,9 @@ public final class LogSpreading {
 
   /**
    * The sets of partitions that could leave a log: each tail of its list, and each smallest allowed
-   * run from the middle.
+   * stretch from the middle. The first partitions of the list always stay. Both the old and the new
+   * log must have at least {@code min} partitions, which is two while the region may have nodes of
+   * release 0.3.0, and else one.
    */
   private Stream<List<PartitionEntry>> parts(List<PartitionEntry> sharing) {
     int min = LogMoves.sharingMin(region.layout());
@@ -198,7 +213,11 @@ public final class LogSpreading {
         / nodes.stream().mapToInt(NodeEntry::weight).sum();
   }
 
-  /** The nodes that could take a log over from this one. */
+  /**
+   * The nodes that could take a log over from this one: they are available, don't have the log, and
+   * are in a zone in which no other replica of it stays. Here, as everywhere in this class, a log
+   * that is moving counts as being on the nodes of its {@code target}.
+   */
   private List<NodeEntry> receivers(int log, NodeId from) {
     List<NodeId> target = region.target(log);
     Set<Zone> taken =

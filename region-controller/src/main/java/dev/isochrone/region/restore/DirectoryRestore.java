@@ -36,10 +36,15 @@ import org.slf4j.LoggerFactory;
  * controllers, with commands {@code C} and a state {@code S}.
  *
  * <p>The newest copy becomes the first entry of a new Raft group, the next <b>generation</b>, which
- * the other controllers join. One controller is the restorer. It acts by itself if {@link
- * Electorate#isRestorable} ({@link #advance}), and otherwise on an operator's order ({@code
- * execute}). It learns the state of the group from a <b>survey</b>, one round of questions to all
- * controllers. An {@code Electorate} is what a survey says about the voters of this directory.
+ * the other controllers join. One controller is the restorer. It learns the state of the group from
+ * a <b>survey</b>, one round of questions to all controllers. An {@code Electorate} is what a
+ * survey says about the voters of this directory.
+ *
+ * <p>The restorer acts by itself ({@link #advance}) only if the old majority can never come back,
+ * and waiting gains nothing ({@link Electorate#isRestorable}). That is so if every controller
+ * answers, each missing vote is on a disk that another one has replaced, and either no voter is
+ * left, or the one that is left has every commit in its log. Otherwise it acts on an operator's
+ * order ({@code execute}).
  *
  * <ol>
  * <li>It waits until the region leases that the lost majority granted have run out. Without an
@@ -167,14 +172,20 @@ public final class DirectoryRestore<C, S> {
   }
 
   /**
-   * Restores the directory if that needs no operator. Begin each survey after the last call.
+   * Restores the directory if that needs no operator. The caller must begin each survey after the
+   * previous call of this method has returned.
    *
-   * <p>The first survey without a majority proves nothing: its answers may be older than the
-   * directory. In a new cluster, they look as if all disks were lost.
+   * <p>One survey without a majority proves nothing, because its answers may be older than the
+   * directory. In a new cluster, they may come from before the first group had formed, and then
+   * look as if all disks were lost. So the first such survey only notes that the directory exists
+   * and seems lost. The next one has begun after that, and can be trusted.
    */
   public void advance(Survey survey) throws IOException {
     boolean wasLost = lostNanos.isPresent();
     Optional<Known<S>> lost = findLost(survey);
+    // Go on only if the previous survey and this one both show the directory as lost, and this
+    // controller may act: as the restorer of a group whose majority can't come back, or as the only
+    // member of an empty group, which a format level without generations needs.
     if (!wasLost || lost.isEmpty() || !(isRestorable(survey) || isAloneAndEmpty())) {
       return;
     } else if (lostFor().compareTo(lost.get().diskWait()) < 0) {
@@ -196,6 +207,7 @@ public final class DirectoryRestore<C, S> {
   private void restoreWithoutLosses(Gathered<S> gathered) throws IOException {
     try {
       S checked = subject.giveUp(gathered.known().state(), NO_LOSSES);
+      // Gathering the copies takes time, so ask again whether the majority is still lost.
       Survey now = surveys.get();
       if (isRestorable(now)) {
         var _ = restore(gathered, now, checked, NO_LOSSES, InternalCaller.NONE);
@@ -271,6 +283,10 @@ public final class DirectoryRestore<C, S> {
   /**
    * Returns what is known of the directory if a survey shows it without a working majority, and
    * keeps the times for {@code lostFor} and the wait for an election up to date.
+   *
+   * <p>While a controller runs an earlier release, which can't follow a new generation, the
+   * directory does not count as lost. The exception is a controller that is alone in an empty
+   * group, because it can restore into that group.
    */
   private Optional<Known<S>> findLost(Survey survey) {
     Electorate electorate = subject.electorate(survey);
@@ -300,6 +316,10 @@ public final class DirectoryRestore<C, S> {
         && (electorate.hasLeader() || ticker.nanos() - electionNanos < ELECTED_WITHIN.toNanos());
   }
 
+  /**
+   * Whether a restore needs no operator, as the class comment describes, and this controller is the
+   * restorer.
+   */
   private boolean isRestorable(Survey survey) {
     Electorate electorate = subject.electorate(survey);
     return electorate.isRestorable() && electorate.restorer().equals(Optional.of(roster.self()));
@@ -361,7 +381,8 @@ public final class DirectoryRestore<C, S> {
     boolean isComplete = false;
     if (isComplete(survey)) {
       S logged = seat.leaveWithWholeLog();
-      // The log is preferred only if it is at least as new as the copies.
+      // The log is preferred only if it is at least as new as the copies. If a node has a newer
+      // copy, this controller has an older disk, and its log lacks commits after all.
       if (subject.newer(logged, newest).equals(logged)) { // An older disk proves nothing.
         try {
           restored = subject.giveUp(logged, losses);
@@ -401,7 +422,12 @@ public final class DirectoryRestore<C, S> {
     seat.found(subject.restore(state, survey), subject::version);
   }
 
-  /** Whether this controller's log is known to have every committed command. */
+  /**
+   * Whether this controller's log is known to have every committed command. It must be the only
+   * voter that answers, in a group of one or two, so that every majority has included it. The
+   * directory must also not have gone back in time, and the log must have lost no entries through
+   * damage, which is what "cut" means here.
+   */
   private boolean isComplete(Survey survey) throws IOException {
     Electorate electorate = subject.electorate(survey);
     return electorate.hasCompleteLog() && !electorate.isReverted() && !seat.isLogCut();

@@ -76,7 +76,10 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return replica.stateMachine().state();
   }
 
-  /** Continues as the member of another group, or of the same one with an empty log. */
+  /**
+   * Continues as the member of another group, or of the same one with an empty log. This object
+   * takes over the member that {@code next} has opened, and keeps its own task for changes.
+   */
   public void continueWith(ReplicatedDirectory<C, S> next) {
     next.onChange(onChange);
     replica = next.replica;
@@ -134,8 +137,9 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   }
 
   /**
-   * The controllers in the group, without those that this member has found silent as the leader.
-   * The group's members are named after the controllers' disks, which {@code DiskName} translates.
+   * The controllers in the group, without the silent ones. Only a leader knows which members are
+   * silent, so a follower lists all. The group's members are named after the controllers' disks,
+   * which {@code DiskName} translates.
    */
   public List<NodeId> answeringMembers() {
     Set<MemberId> silent =

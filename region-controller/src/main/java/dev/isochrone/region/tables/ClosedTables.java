@@ -95,10 +95,16 @@ record ClosedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * Refuses to close a table during a failover, unless the load can do without the failed region.
-   * It can once heirs serve all of that region's rows, and the cut has ended. The old table must
-   * also have history or be internal, like an index: only a table with history is kept, and can
-   * then record the region's late writes.
+   * Refuses to close a table while a region that may store its rows is failed over, unless the load
+   * can do without that region. That takes all of the following:
+   *
+   * <ul>
+   * <li>The format level has {@code NEW_TABLES_INHERIT}.
+   * <li>The old table has history or is internal, like an index. Only a table with history is kept,
+   * and can then record the region's late writes.
+   * <li>The failover's cut has ended.
+   * <li>The failed region is no longer the home of any of the table's rows: heirs serve them all.
+   * </ul>
    */
   private Optional<Refusal> checkFailovers(TableSpec table) {
     return failedHolders(table)
@@ -144,9 +150,13 @@ record ClosedTables(GlobalDirectoryState state) {
   }
 
   /**
-   * A replacement loses the moved homes that it does not inherit, so the rule places these rows
-   * again. Refuses that if it could take rows out of their residency domain, or leave them without
-   * a home.
+   * Refuses a replacement that could take rows out of their residency domain. A <b>moved home</b>
+   * is an entry of the directory that gives some rows another home than the table's rule does. A
+   * replacement loses the moved homes that it does not inherit, so the rule places these rows
+   * again.
+   *
+   * <p>Only a table that has ever been relocated is checked. It is refused if, for one of the lost
+   * entries, the rule may name a region that must not store the rows of their present home.
    */
   private Optional<Refusal> checkRuleSuffices(TableSpec table, Predicate<MovedScope> isInherited) {
     return state.homes().of(table.name()).values().stream()
@@ -183,7 +193,9 @@ record ClosedTables(GlobalDirectoryState state) {
 
   /**
    * The hidden table of a part. It has a new id, but keeps the first id of its definition: the id
-   * that stays the same when a table is replaced.
+   * that stays the same when a table is replaced. A new table replaces none, so it keeps only a
+   * first id that SQL has reserved for it. Without one, the field is 0, which stands for the
+   * table's own id.
    */
   static TableSpec hide(TableSpec definition, Open part) {
     int firstId = part.role() == Role.NEW ? definition.load().firstId() : definition.firstId();
@@ -193,7 +205,11 @@ record ClosedTables(GlobalDirectoryState state) {
         new LoadState(firstId, HlcTimestamp.MIN, Optional.of(part)));
   }
 
-  /** The same version with these hidden tables, which have the next ids. It closes their tables. */
+  /**
+   * The same version with these hidden tables, which have the next ids. It closes their tables. A
+   * hidden table also gets the heirs that departing regions have for its closed table, and a
+   * replacement or patch inherits that table's moved homes.
+   */
   GlobalDirectoryState add(List<TableSpec> hidden) throws RefusedException {
     List<MovedScope> moves = hidden.stream().flatMap(table -> movesOf(table).stream()).toList();
     return new NewTables(state)
@@ -221,7 +237,8 @@ record ClosedTables(GlobalDirectoryState state) {
   /**
    * The same version, in which the hidden tables have taken the names of the tables that they
    * replace. The replaced tables are kept like dropped ones, if the format level and their history
-   * allow it.
+   * allow it. The moved homes are listed by table name, so those of each hidden table are renamed
+   * with it.
    */
   GlobalDirectoryState replace(List<Open> parts, HlcTimestamp at) {
     List<TableSpec> old = parts.stream().map(part -> get(state.tables(), part.table())).toList();
@@ -238,11 +255,17 @@ record ClosedTables(GlobalDirectoryState state) {
         });
   }
 
+  /** Whether the hidden table has fewer moved homes than the table that it replaces. */
   private boolean losesMoves(Open part) {
     return state.homes().of(part.hiddenName()).size() < state.homes().of(part.table()).size();
   }
 
-  /** Makes the hidden table of a part visible. */
+  /**
+   * Makes the hidden table of a part visible under a name.
+   *
+   * @param at the time from which on the table has all its rows
+   * @param hasLostMoves whether it lacks moved homes of the table that it replaces
+   */
   static void show(
       Map<TableName, TableSpec> tables,
       Open part,

@@ -126,11 +126,15 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       throw ENDED.asException();
     } else if (command instanceof CommitCommand.Inherit inherit) {
       return phase() == Phase.OPEN ? inherit(inherit) : state;
+    // A patch with stored locks may stay open until the seal. A replacement that was uploaded ahead
+    // would lose the writes that its open table still takes.
     } else if (parts().stream().anyMatch(part -> part.staysOpen() && part.role() != Role.PATCH)) {
       throw invalid("a table must be closed before its replacement can commit");
     } else if (command instanceof CommitCommand.Decide decide) {
       return commit.isDecided() ? state : decide(commit, decide);
     } else if (command instanceof CommitCommand.Seal seal) {
+      // A seal is ignored if it is a repetition, or if the step has changed since its sender began
+      // to write, as when a failover requires the patches to be applied again.
       return (commit.isSealed() || commit.step() != seal.after()) ? state : seal(commit, seal.at());
     }
     return publish(commit, (CommitCommand.Publish) command);
@@ -138,7 +142,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
 
   /**
    * Closes tables, reopens others, and creates hidden tables. A repetition of the last step changes
-   * nothing. Only a step that just closes tables begins a fence.
+   * nothing. A step is refused if it does not build on the last one, or if the commit was rolled
+   * back or is decided. Only a step that just closes tables begins a fence.
    */
   private GlobalDirectoryState stage(CommitCommand.Stage stage) throws RefusedException {
     Optional<OpenCommit> commit = state.commits().find(id);
@@ -196,12 +201,17 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     }
   }
 
+  /** Closes a table without a hidden table, unless it is already in a part. */
   private void close(GlobalDraft next, TableName table) {
     if (ClosedTables.get(next.tables, table).role().isEmpty()) {
       ClosedTables.mark(next.tables, new Open(id, table, 0, Role.CLOSED));
     }
   }
 
+  /**
+   * The hidden tables that a step asks for, with the next table ids. A table may get only one: it
+   * must not occur twice in the step, and must be either in no part yet or merely closed.
+   */
   private List<TableSpec> hide(List<CommitCommand.Hidden> all, Map<Integer, TableSpec> inUse)
       throws RefusedException {
     List<TableSpec> hidden = new ArrayList<>();
@@ -316,6 +326,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       Checks.require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
     }
     return state.change(next -> {
+      // A part without a hidden table needs no seal. The seal's time is never before the
+      // decision's.
       mark(
           next,
           id,
@@ -333,7 +345,11 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
   /**
    * Publishes a commit whose last fence has ended, and that is sealed or has no hidden tables. If
    * it is not ready, as after a failover, a decided commit stays as it is, and an undecided one is
-   * refused.
+   * refused. An undecided commit with patches is refused too, because patches are applied only
+   * after a decision.
+   *
+   * <p>A decided commit publishes the change that its decision has stored. Any other brings its
+   * change in the command.
    */
   private GlobalDirectoryState publish(OpenCommit commit, CommitCommand.Publish publish)
       throws RefusedException {

@@ -79,6 +79,8 @@ public final class IdentityFile {
     if (Files.exists(file)) {
       IdentityFile identityFile = new IdentityFile(file, server, DurableFile.readProperties(file));
       identityFile.checkReadable();
+      // A property can have two values on disk. The configuration may name the first one, which
+      // `change` has kept under the prefix, or else must name the present one.
       for (Map.Entry<String, String> entry : new TreeMap<>(owner).entrySet()) {
         boolean isConfigured =
             entry.getValue().equals(identityFile.identity.getProperty(CONFIGURED + entry.getKey()));
@@ -130,9 +132,12 @@ public final class IdentityFile {
 
   /**
    * Notes durably which formats the directory may contain, so that no release starts on it that
-   * can't read them. The first release knows no levels. It only compares the region with its
-   * configuration, and shows both if they differ. So the region gets a suffix, which makes that
-   * release stop and tell the operator what to do.
+   * can't read them. A release that knows format levels refuses a level above its newest one.
+   *
+   * <p>The first release, 0.1.0, knows no levels. It only compares the region in this file with the
+   * region in its configuration, and shows both in its error if they differ. So this method appends
+   * advice to the stored region. That makes 0.1.0 stop, and show the advice to the operator. Later
+   * releases compare their configuration with {@code configured.region}, which keeps the real name.
    */
   public synchronized void raiseFormatLevel(int level) throws IOException {
     if (level > formatLevel()) {
@@ -149,7 +154,10 @@ public final class IdentityFile {
     identity.setProperty(key, value);
   }
 
-  /** The highest level that was raised to. */
+  /**
+   * The highest level that {@code raiseFormatLevel} has noted; the first level if it has noted
+   * none.
+   */
   public synchronized int formatLevel() {
     return Integer.parseInt(
         identity.getProperty(FORMAT_LEVEL, Integer.toString(FormatLevel.FIRST)));
@@ -207,7 +215,7 @@ public final class IdentityFile {
     note(HAS_LOGS, "yes");
   }
 
-  /** Sets a property durably that earlier releases ignore. */
+  /** Sets a property durably. The property must be one that earlier releases may safely ignore. */
   public synchronized void note(String key, String value) throws IOException {
     update(changed -> changed.setProperty(key, value));
   }

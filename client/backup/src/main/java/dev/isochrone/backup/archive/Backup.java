@@ -101,11 +101,14 @@ public record Backup(
   }
 
   /**
-   * The moments at which each of these tables is restorable or does not exist.
+   * The moments at which each of these tables is restorable or does not exist. They reach from the
+   * backup's floor to its last reading, without the <b>holes</b> in which it lacks a table's rows
+   * or definition.
    *
    * <p>The time between a failover's cut and the end of that cut, when the heirs have undone the
-   * later writes, is left out, because the heirs may have only parts of transactions in it. That
-   * does not apply to a region in {@code away}.
+   * later writes, is left out, because the heirs may have only parts of transactions in it. For a
+   * cut that has not ended, all later moments are left out. That does not apply to a region in
+   * {@code away}, nor to a cut that can't have touched any of the tables.
    */
   public RangeSet<HlcTimestamp> moments(List<SavedTable> tables) {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create();
@@ -124,8 +127,13 @@ public record Backup(
   }
 
   /**
-   * Whether a cut may have undone writes to a table. For a transactional table, this is false only
-   * if the newest directory shows that the failed region was no home of the table.
+   * Whether a cut may have undone writes to a table. Cuts undo only writes to transactional tables.
+   * For such a table, this is false only if the newest directory shows that the failed region was
+   * no home of the table: it is none now, and has lost no rows of the table in that failover or
+   * later.
+   *
+   * <p>The directory can't show that if it no longer has the table or the region, or if the table
+   * was ever relocated.
    */
   private boolean mayHaveReverted(Cut cut, SavedTable saved) {
     Directory directory = newest.directory();

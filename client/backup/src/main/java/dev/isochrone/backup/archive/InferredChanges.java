@@ -73,6 +73,10 @@ final class InferredChanges {
     }
   }
 
+  /**
+   * Notes a table that was dropped within the gap: it is dropped, and the previous catalog does not
+   * show this same drop.
+   */
   private void addIfDropped(TableSpec table) {
     if (table.dropped().isPresent()
         && !previous.table(table.name()).flatMap(TableSpec::dropped).equals(table.dropped())) {
@@ -97,10 +101,22 @@ final class InferredChanges {
   /**
    * Adds the change that created or altered a table, and the change that ended its use, if any.
    *
+   * <p>A table is in doubt if SQL has altered it, or if it is new and took its name from a table
+   * that gave the name up at an unknown time. The doubt lasts from the gap's start until the
+   * table's use or the gap ends. The first change is dated as follows:
+   *
+   * <ul>
+   * <li>A table that existed before changes at the gap's start. In doubt, it keeps its old
+   * definition until the doubt ends.
+   * <li>A new table appears at the earliest possible time. In doubt, it appears at the gap's start.
+   * </ul>
+   *
    * @param end when the table went out of use; MAX if it is still in use
    */
   private void infer(int id, HlcTimestamp end) {
     Optional<TableSpec> first = Optional.ofNullable(before.get(id));
+    // The table's last known definition: at the gap's end, or else at its drop, or else at the
+    // gap's start.
     TableSpec last =
         Optional.ofNullable(after.getOrDefault(id, dropped.get(id)))
             .or(() -> first)
@@ -156,6 +172,8 @@ final class InferredChanges {
 
   /**
    * The earliest time at which a new table can have existed: its name was free, and it was loaded.
+   * For an index or sequence, {@code visibleName} is the name of its owner, which must have been
+   * free too.
    */
   private HlcTimestamp startOf(TableSpec table) {
     return freedNames
@@ -178,6 +196,11 @@ final class InferredChanges {
         .min(until);
   }
 
+  /**
+   * When a load replaced this table. All successors of a table share its first id. The table that
+   * has this first id in the next catalog is a successor only if it was loaded later than the old
+   * one.
+   */
   private Optional<HlcTimestamp> replacedAt(TableSpec old) {
     return next.directory()
         .tableByFirstId(old.firstId())

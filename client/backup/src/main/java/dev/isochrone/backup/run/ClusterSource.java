@@ -121,13 +121,16 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
 
     @Override
     public Page copy(Chain chain) throws RefusedException, InterruptedException, FormatException {
-      // A multi-master table has a feed if it has history when its base begins. Later steps of that
-      // base tell this by the token.
+      // A table with homes always has a feed. A multi-master table has one if it has history when
+      // its base begins, which is when `resume` is still empty. Later steps of that base tell this
+      // by the token.
       boolean hasFeed =
           isHomed
               || !chain.token().isEmpty()
               || (chain.resume().isEmpty() && table.attributes().hasHistory());
-      // The feed is opened first, so that it fails if a failover loses rows of the base.
+      // The feed is opened before the scan, and its token is kept, wound back to the base's moment.
+      // The token has the present home version, so the feed later fails if a failover loses rows of
+      // the base.
       Bytes token =
           chain.token().isEmpty() && hasFeed
               ? ownToken(openFeed(chain).poll()).rewound().encode()
@@ -162,10 +165,15 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
         long readBytes = 0;
         Bytes pageStart = scan.resumeToken();
         for (Optional<ScannedRow> next = scan.next(); next.isPresent(); next = scan.next()) {
+          // The scan's token changes when all rows of a page were returned. So a changed token
+          // means that this row begins a page. The step can end here, and the next one reads the
+          // row again.
           if (readBytes >= STEP_BYTES && !scan.resumeToken().equals(pageStart)) {
             return scan.resumeToken();
           }
           pageStart = scan.resumeToken();
+          // A base with a feed stands for its moment, so no row in it gets a later time. A stamp
+          // can be later, as after a commit in two phases.
           HlcTimestamp stamped = next.get().version().stamp().at();
           SavedRows.Row row =
               toRow(

@@ -112,7 +112,8 @@ final class S3Store implements ObjectStore {
       return true;
     } catch (SdkException e) {
       if (hasStatus(e, PRECONDITION_FAILED)) {
-        // The SDK repeats a put whose answer is lost, and the repetition finds the file.
+        // The file exists. It may be this call's own: the SDK repeats a put whose answer is lost,
+        // and the repetition finds the file. So equal content counts as created.
         return read(name).filter(found -> Arrays.equals(found, content)).isPresent();
       }
       throw failure(e);

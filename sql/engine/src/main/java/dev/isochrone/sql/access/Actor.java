@@ -97,9 +97,12 @@ public final class Actor {
   }
 
   /**
-   * Whether this role may perform an action on the cluster. Being a superuser is not enough while
-   * access control is on, because superusers of earlier releases had no such actions. A new
-   * superuser is a member of {@link ClusterRoles#ADMIN}.
+   * Whether this role may perform an action on the cluster. It may if its own grants allow that, or
+   * a cluster role that it inherits. While access control is off, there is no caller, and every
+   * superuser may.
+   *
+   * <p>Being a superuser is not enough while access control is on, because superusers of earlier
+   * releases had no such actions. A new superuser is a member of {@link ClusterRoles#ADMIN}.
    */
   public boolean may(Action action) {
     return (isSuperuser && access.caller().isEmpty())
@@ -188,7 +191,12 @@ public final class Actor {
                 action -> isGrantedFrom(Optional.empty(), object.holder().orElseThrow(), action));
   }
 
-  /** Whether its own grants would cover all rows if it called from this region. */
+  /**
+   * Whether its own grants would cover all rows if it called from this region. Inherited grants
+   * don't count. It is false while access control is off.
+   *
+   * @param region empty for a caller whose region is unknown
+   */
   public boolean isGrantedFrom(Optional<Region> region, SqlObject object, Action action) {
     return access.policy().isEnabled()
         && Roles.principal(name)
@@ -204,7 +212,12 @@ public final class Actor {
         .anyMatch(own -> access.coverage(own, action, object.spec()) == Coverage.ALL);
   }
 
-  /** Whether it has a privilege, or a grant to the same effect. */
+  /**
+   * Whether it has a privilege, or a grant to the same effect. For {@code CREATE}, that is a grant
+   * of the action {@code SCHEMA} under the object's name. For the use of a schema, any grant
+   * suffices that lets the role see tables there. For a table or sequence, it is the action that
+   * matches the privilege. No grant stands for a privilege on other objects, such as functions.
+   */
   public boolean permits(Guarded object, Privilege privilege) {
     if (holds(object, privilege)) {
       return true;
@@ -242,6 +255,10 @@ public final class Actor {
         && (isGrantedToCaller(object, action) || isGrantedInAllHomes(object, action));
   }
 
+  /**
+   * Whether this role is the caller, and its own grants, which come first in {@code rights}, allow
+   * the action in at least some homes.
+   */
   private boolean isGrantedToCaller(SqlObject object, Action action) {
     return isCaller() && access.coverage(rights.get(0), action, object.spec()) != Coverage.NONE;
   }
@@ -255,7 +272,10 @@ public final class Actor {
 
   /**
    * Refuses a role that has none of these privileges on a relation, nor a grant to the same effect.
-   * Otherwise it vouches for the relation, unless the access rests on the caller's own grant.
+   *
+   * <p>Otherwise it vouches for the relation, because the store sees neither privileges nor the
+   * grants of other roles. It does not vouch if the access rests only on the caller's own grant.
+   * That grant may be for only some homes, so the store must go on checking each row.
    */
   public void require(SqlObject relation, Privilege... anyOf) {
     if (isSuperuser && access.caller().isEmpty()) {
@@ -271,6 +291,7 @@ public final class Actor {
       }
     }
     Action action = actionOf(object, anyOf[0]);
+    // This throws with a more exact reason if the caller's own grants lack the action.
     if (isPlainCaller()) {
       access.explainRefusal(action, relation.spec());
     }
@@ -336,7 +357,11 @@ public final class Actor {
     }
   }
 
-  /** Whether the row security policies of a table apply to this role. */
+  /**
+   * Whether the row security policies of a table apply to this role. They don't to a role with
+   * {@code BYPASSRLS}, nor to the owner unless the table forces them. A materialized view has no
+   * policies: there the flag only says that it has copies of hidden rows.
+   */
   public boolean isRestricted(Table table) {
     Protection protection = table.object().protection();
     return protection.has(Flag.ROW_SECURITY)

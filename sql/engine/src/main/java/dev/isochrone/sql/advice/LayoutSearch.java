@@ -55,8 +55,8 @@ public final class LayoutSearch {
   private final Runnable checkCancelled;
 
   /**
-   * The penalty for a choice that needs a new foreign key. It must save a round trip in each 200
-   * calls.
+   * The penalty for a choice that needs a new foreign key. Such a choice wins only if it saves more
+   * than one round trip in each 200 calls, and more than one in all.
    */
   private final long newKeyCost;
 
@@ -119,6 +119,14 @@ public final class LayoutSearch {
     return best.choices();
   }
 
+  /**
+   * Forces a choice on a table, and returns the resulting layout if it is cheaper, or else {@code
+   * from}. It first descends among the changed tables and their neighbours while the forced choice
+   * is held, because a descent would otherwise take it back at once. Only then may the table itself
+   * change again.
+   *
+   * @param takesOthers whether the tables around it are changed with it; see {@code takeOthers}
+   */
   private Layout jump(Layout from, int table, Choice choice, boolean takesOthers) {
     Map<Integer, Choice> next = new HashMap<>(from.choices());
     if (steps > STEPS_MAX || !set(next, table, choice)) {
@@ -136,8 +144,10 @@ public final class LayoutSearch {
   }
 
   /**
-   * Makes all descendants follow a table, and makes the other tables to which they refer global. If
-   * the table has no homes by row, its descendants get its choice instead.
+   * Makes all descendants follow a table, and makes the other tables to which they refer global. A
+   * descendant is a table that has the option to follow {@code top}, or another descendant. If the
+   * table has no homes by row, its descendants get its choice instead. The tables that {@code top}
+   * itself follows stay as they are.
    */
   private void takeOthers(Map<Integer, Choice> layout, int top) {
     Choice own = choiceOf(layout, top);
@@ -175,6 +185,7 @@ public final class LayoutSearch {
       Layout before = best;
       for (Choice choice : table == held ? List.<Choice>of() : workload.table(table).options()) {
         Map<Integer, Choice> next = new HashMap<>(before.choices());
+        // `set` can change other tables too, so check that it has left the held one alone.
         if (!choice.equals(next.get(table))
             && set(next, table, choice)
             && Objects.equals(next.get(held), before.choices().get(held))) {
@@ -193,7 +204,11 @@ public final class LayoutSearch {
   /**
    * Changes a table's choice, and keeps the layout valid. A parent that it now follows gets homes
    * by row. If the table loses its homes by row, the children that followed it become {@code
-   * by-row}. Returns false, and changes nothing, if the choice is impossible.
+   * by-row}.
+   *
+   * <p>Returns false, and changes nothing, if the choice is impossible: it is none of the table's
+   * options, or its parent already follows this table, which would make a cycle, or its parent
+   * can't get homes by row.
    */
   @CanIgnoreReturnValue
   private boolean set(Map<Integer, Choice> layout, int table, Choice choice) {
@@ -211,6 +226,7 @@ public final class LayoutSearch {
     return true;
   }
 
+  /** Whether a table follows another one, directly or through its parents. */
   private static boolean follows(Map<Integer, Choice> layout, int table, int ancestor) {
     int parent = choiceOf(layout, table).parent();
     return parent == ancestor || (parent != 0 && follows(layout, parent, ancestor));

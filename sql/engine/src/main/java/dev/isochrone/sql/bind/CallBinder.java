@@ -102,9 +102,16 @@ record CallBinder(ExprBinder exprs) {
     return new UserCallBinder(exprs, call).bind(/* isProcedure= */ false);
   }
 
+  /**
+   * Binds a call that no user's function takes. A call of an extension's function is first renamed
+   * to the built-in routine that implements it. A call with {@code OVER} is a window function. Any
+   * other is an aggregate, a generator or a plain function.
+   */
   private Scalar builtIn(Expr.Call written) {
     Expr.Call call = exprs.binding().resolver().within(exprs.scope()).throughExtensions(written);
     String name = call.name().name();
+    // A yielding function is a built-in one that a user's function of the same name hides. These
+    // functions and the regression aggregates need the same format level as the listed ones.
     if (SINCE_MORE_EXTENSIONS.contains(name)
         || Routines.isYielding(name)
         || REGRESSION.matcher(name).matches()) {
@@ -118,6 +125,7 @@ record CallBinder(ExprBinder exprs) {
       throw SqlState.UNDEFINED_FUNCTION.error("function %s does not exist", call.name());
     } else if (call.over().isPresent()) {
       require(Kind.WINDOW);
+      // The arguments may contain aggregates, but no further window functions or generators.
       WindowBinder windows = new WindowBinder(exprs.in("window function calls", Kind.AGGREGATE));
       WindowCall bound = windows.bind(call);
       return exprs
@@ -181,6 +189,14 @@ record CallBinder(ExprBinder exprs) {
     }
   }
 
+  /**
+   * Binds a plain function with bound arguments. Some names are no routines, but become other
+   * expressions: {@code COALESCE}, {@code GREATEST}, {@code LEAST}, {@code NULLIF}, {@code
+   * pg_typeof}, and the name of a type, which casts.
+   *
+   * <p>A function of {@code NEVER_STORED} is refused in a view, in the body of a function, which
+   * has variables, and in a text that a definition stores, such as a default or a check.
+   */
   private Scalar function(String name, List<Scalar> arguments) {
     Form choice = CHOICES.get(name);
     Type cast = CASTS.get(name);
@@ -190,6 +206,8 @@ record CallBinder(ExprBinder exprs) {
       }
       Type type = Coercions.common(choice.name(), arguments);
       List<Scalar> operands = exprs.coercions().implicit(arguments, type);
+      // GREATEST and LEAST compare their operands. So `ordered` checks that the type has an order,
+      // and `sorted` gives text its collation.
       return choice.of(
           type,
           choice == Form.COALESCE
@@ -222,9 +240,13 @@ record CallBinder(ExprBinder exprs) {
   }
 
   /**
-   * Binds {@code NULLIF} as a {@code CASE}. The result has the type in which PostgreSQL compares
-   * the first value. PostgreSQL compares mixed integers, floats and times without a cast, so there
-   * the first value keeps its own type.
+   * Binds {@code NULLIF(a, b)} as {@code CASE WHEN a = b THEN NULL ELSE a END}. The result has the
+   * type in which PostgreSQL compares the first value. For an integer and a numeric, that is
+   * numeric.
+   *
+   * <p>PostgreSQL compares mixed integers, floats and times, and a name with a text, without a
+   * cast, while this engine casts one side. So if the first value was cast within one of these
+   * families, the result keeps the value's own type.
    */
   private Scalar nullIf(Scalar first, Scalar second) {
     Scalar.Call equality = exprs.coercions().operator("=", List.of(first, second));
@@ -262,6 +284,7 @@ record CallBinder(ExprBinder exprs) {
         throw SqlState.INVALID_COLUMN_REFERENCE.error(
             "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
       }
+      // Sort by all arguments too, so that equal ones follow each other.
       resolved
           .operands()
           .forEach(argument ->
@@ -280,7 +303,12 @@ record CallBinder(ExprBinder exprs) {
 
   /**
    * The binder of the query that computes an aggregate. As in PostgreSQL, an aggregate that uses
-   * only the columns of an outer query belongs to that query.
+   * only the columns of an outer query belongs to that query: in {@code SELECT (SELECT max(t.a))
+   * FROM t}, it is computed over {@code t}. An aggregate without columns, or with any column of its
+   * own query, stays there.
+   *
+   * <p>Only the directly enclosing query can take it, and only if it has all the columns, and the
+   * aggregate contains no subquery.
    */
   private ExprBinder ownerOf(AggregateCall call) {
     Set<ValueSlot> slots = Scalars.slots(call.scalars());

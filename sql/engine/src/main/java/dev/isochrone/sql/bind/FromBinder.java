@@ -114,6 +114,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return all;
   }
 
+  /**
+   * Binds a name. It looks in this order: {@code WITH} queries, and the transition tables of a
+   * trigger, if the name has no schema; the system catalog; tables, views and sequences.
+   */
   private Source named(From.Named named) {
     QualifiedName name = named.name();
     Resolver resolver = binding.resolver().within(outer);
@@ -137,6 +141,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     }
     Relation relation =
         outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
+    // While a view's text is being printed or amended, report what each of its names means.
     binding.textOf(outer).ifPresent(text -> text.onRelation(named, relation));
     binding.security().onName(name, relation, outer);
     if (relation instanceof Table table) {
@@ -150,7 +155,8 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     } else if (relation instanceof View view) {
       Rows rows = binding.security().inView(view, () -> Queries.rowsOf(binding, view));
       if (rows.values().size() < view.columns().size()) {
-        // Other sessions don't know a temporary view when they drop a column.
+        // The view's query now gives fewer columns than the view has. That can happen to a
+        // temporary view, because other sessions don't know it when they drop a column.
         throw SqlState.INVALID_OBJECT_DEFINITION.error(
             "the tables of the view %s have changed; create the view again", view.name());
       }
@@ -166,7 +172,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     return sequence(relation, alias);
   }
 
-  /** Refuses the uses of a partitioned table that would not mean its present partitions. */
+  /**
+   * Refuses the uses of a partitioned table that would not mean its present partitions: {@code
+   * ONLY}, and a read of the past.
+   */
   public void checkWhole(QualifiedName name, Table table) {
     Context context = binding.resolver().context();
     if (name.isOnly()) {
@@ -176,6 +185,10 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     }
   }
 
+  /**
+   * Binds a relation that is neither a table nor a view. A sequence is read through a function that
+   * returns its state, and an index is refused.
+   */
   private Source sequence(Relation relation, From.Alias alias) {
     if (relation instanceof Index) {
       throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is an index", relation.name()).at(alias.at());
@@ -215,8 +228,9 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   }
 
   /**
-   * Resolves a name in a view's text among the relations that the view was made with. So the name
-   * keeps its meaning if a schema earlier on the search path gets that name, too.
+   * Resolves a name in a view's text among the relations that the view was made with, which are the
+   * keys of {@code view.widths()}. So the name keeps its meaning if a schema earlier on the search
+   * path gets that name, too.
    */
   private Relation usedBy(View view, QualifiedName name) {
     Schema schema = binding.resolver().context().schema();
@@ -255,6 +269,8 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
         .forEach(each -> binding.resolver().context().needLock(each, LockMode.ACCESS_SHARE));
     List<ValueSlot> slots = new ArrayList<>();
     List<Scalar> fields = new ArrayList<>();
+    // Three lists: `slots` for all that the scan reads, `fields` for the whole row, which lacks a
+    // hidden home column, and `columns` for the fields that can be named here.
     List<NamedValue> columns = new ArrayList<>();
     for (SqlColumn column : table.columns()) {
       ValueSlot slot = binding.slot(column.type(), alias.name(), column.name());
@@ -293,6 +309,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
                 .mapToObj(
                     i -> new NamedValue(slots.get(i).name(), slots.get(i), table.oid(), i + 1))
                 .toList());
+    // The table's OID is never null, so it serves as the presence.
     Scalar oid = new Scalar.Constant(Types.OID, (long) table.oid());
     return derived(rows, alias, new NamedValue(Range.TABLE_OID, oid));
   }

@@ -93,6 +93,8 @@ record ObjectNames(Visible visible) {
 
   /** Whether the search path finds this type by its name alone. */
   boolean isOnPath(Type type) {
+    // A type that an object defines has that object's name. A type of an extension has its own, and
+    // an array that of its element.
     String name =
         visible
             .schema()
@@ -137,6 +139,8 @@ record ObjectNames(Visible visible) {
           if (needsNoSchema(mention)) {
             return Optional.of(mention.name().name());
           }
+          // A regclass or regtype is named inside a string literal, so its schema goes into the
+          // quotes.
           boolean isString =
               mention.kind() == Mention.Kind.RELATION || mention.kind() == Mention.Kind.REGTYPE;
           return graph
@@ -187,6 +191,10 @@ record ObjectNames(Visible visible) {
     }
   }
 
+  /**
+   * The OID of a relation in a schema: a system table, a user's relation, or a composite type,
+   * which PostgreSQL also lists as a relation.
+   */
   private Optional<Integer> relation(String schema, String name) {
     return Optional.ofNullable(Declaration.ALL.get(name))
         .filter(table -> table.schema().equals(schema))

@@ -126,6 +126,7 @@ final class Alterations {
     } else {
       EditRights.requireAlterable(view, view.table(alter.name()).object());
       Table table = view.table(alter.name());
+      // A change of only the locality rewrites the table while others go on writing it.
       if (setsOnlyLocality(editor, table, alter)) {
         // The table needs all its future homes. It is not locked yet, so this wait stops no writer.
         if (editor.context().workspace().isLockable(table.spec())) {
@@ -159,6 +160,10 @@ final class Alterations {
     }
   }
 
+  /**
+   * Whether the statement's only action sets options of the locality, and they concern this table:
+   * they give it a locality, or change the homes of the one that it has.
+   */
   private static boolean setsOnlyLocality(Editor editor, Table table, Definition.Alter alter) {
     return alter.actions().size() == 1
         && alter.actions().get(0) instanceof Alteration.SetOptions set
@@ -188,8 +193,8 @@ final class Alterations {
   }
 
   private void runAll(List<Alteration> written) {
-    // Of the changes of types only the first is kept, which stands for all. Other actions have the
-    // index -1.
+    // Of the changes of types only the first is kept, which stands for all: its index in newTypes
+    // is 0. Other actions are not in that list, and have the index -1.
     List<Alteration> actions =
         written.stream()
             .filter(action -> newTypes.indexOf(action) <= 0)
@@ -389,8 +394,9 @@ final class Alterations {
             .flatMap(set -> Columns.keysAtRisk(view, now, set).stream())
             .distinct()
             .toList();
-    // The foreign keys must be checked again, and only a transaction hides the new values until
-    // then.
+    // A key is at risk if its rows may no longer match after the change. Such keys must be checked
+    // again, and only a transaction hides the new values until then. So they are refused without
+    // one. A key that gives homes is always refused.
     if (keys.stream().anyMatch(key -> key.givesHome() || editor.transaction().isEmpty())) {
       throw Columns.inForeignKey();
     }
@@ -432,6 +438,8 @@ final class Alterations {
       return List.of();
     }
     List<Consumer<Edit>> steps = new ArrayList<>();
+    // The column is part of the stored key. Drop what depends on the column, and rewrite the table
+    // without that key, before the column itself goes.
     if (now.primary().definition().columns().contains(column.get().number())) {
       steps.add(
           step((edit, current) ->
@@ -467,6 +475,7 @@ final class Alterations {
   /** Removes the primary key, which rewrites the table with a hidden key. */
   private static void dropKey(Edit edit, Table table) {
     Part key = table.primary().definition();
+    // Comments and hints of a part are stored under its negated number.
     edit.put(table.spec(), table.object().definition().withoutRemarks(-key.number()));
     Rewrite.planKey(
         edit, edit.current(table), table.definition().without(key), table.spec().placement(), 0);
@@ -484,6 +493,11 @@ final class Alterations {
     return steps;
   }
 
+  /**
+   * Plans the rewrite for another placement, if the options give one. The partition key stays,
+   * unless the options name another one, or a new home column: the number 0 then lets the layout
+   * choose it. A home column becomes {@code NOT NULL}.
+   */
   private static void relocate(Edit edit, Table table, TableOptions options) {
     if (options.hasPlacement()) {
       Edit.checkTransactional(table.spec());
@@ -501,6 +515,7 @@ final class Alterations {
   }
 
   private static void setAttributes(Edit edit, Table table, TableOptions options) {
+    // A window of history applies to all stored tables of the table, such as its indexes.
     for (TableSpec spec : options.has("history") ? table.specs() : List.<TableSpec>of()) {
       edit.put(
           spec.with(options.applyTo(spec.attributes())),

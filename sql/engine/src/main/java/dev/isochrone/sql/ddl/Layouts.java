@@ -74,7 +74,10 @@ final class Layouts {
     return table.residency().map(copied::withResidency).orElse(copied);
   }
 
-  /** Whether these columns of a table decide the home of its rows. */
+  /**
+   * Whether these columns of a table decide the home of its rows: they include all columns that its
+   * rule reads. For a rule by hash, this is always false.
+   */
   static boolean decidesHome(Table table, List<Integer> numbers) {
     HomeRule rule = table.spec().placement().rule();
     List<String> fields = fields(table, numbers);
@@ -94,7 +97,7 @@ final class Layouts {
   /**
    * Whether these columns can be the stored key. Each needs a type that keys can have. Without a
    * locality they must include the home columns. With one they must not, because the home is put
-   * before them.
+   * before them. That also leaves room for one column less.
    */
   static boolean canBeKey(TableDefinition table, Placement placement, List<Integer> numbers) {
     List<SqlColumn> columns =
@@ -140,10 +143,18 @@ final class Layouts {
 
   /**
    * Lays out a new table, or the replacement of a table whose rows are rewritten, and puts it into
-   * the edit.
+   * the edit. The stored key has one of three forms:
    *
-   * @param partitionKeyColumns how many leading columns of the key are its partition key. 0 means
-   * the first column, or all up to the home column if that comes later
+   * <ul>
+   * <li>The primary key, if the definition marks it as the stored key.
+   * <li>With a locality, the home and then the primary key, if that is marked so or can be a key.
+   * <li>Otherwise the columns of the home rule and a hidden UUID, which all form the partition key.
+   * </ul>
+   *
+   * <p>All other columns with a field become declared fields.
+   *
+   * @param partitionKeyColumns for the first form, how many leading columns of the key are its
+   * partition key. 0 means the first column, or all up to the home column if that comes later
    */
   static void apply(
       Edit edit,

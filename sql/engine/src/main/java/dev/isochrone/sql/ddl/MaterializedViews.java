@@ -66,11 +66,17 @@ public final class MaterializedViews {
     try {
       return create.hasData() ? "SELECT " + fill(editor, name, onFilled) : TAG;
     } catch (RuntimeException e) {
+      // Outside a transaction block the definition may already be stored, so drop its tables again.
       editor.undoFilled(e, edit -> find(edit, name).specs().forEach(edit.draft()::drop));
       throw e;
     }
   }
 
+  /**
+   * Creates the view's two tables: {@code rows}, and the state table, whose definition has the
+   * query and the id of {@code rows}. Refuses a view whose rows would lie in several residency
+   * domains.
+   */
   private static void define(
       Edit edit, String schema, Definition.CreateMaterializedView statement) {
     Definition.CreateTableAs create = statement.table();
@@ -120,6 +126,12 @@ public final class MaterializedViews {
     }
   }
 
+  /**
+   * Refuses a continuous view that the nodes could not or may not maintain. The creator must have
+   * the grant to read the source. If the source has privileges on single columns, the creator must
+   * also be allowed to select all its rows and columns. The source must be transactional, and have
+   * history. This region must have a copy of the source, and be a home of the view.
+   */
   private static void checkContinuous(Edit edit, Table table, TableOptions options) {
     Incremental query =
         Incremental.of(edit.library(), edit.context(), table.materialization().orElseThrow());
@@ -153,8 +165,8 @@ public final class MaterializedViews {
 
   /**
    * Updates the links in the directory from materialized views to their sources. It covers the
-   * views that read this relation, also through other views. Storing a definition unchanged
-   * computes its links anew.
+   * views that read this relation, also through other views. A view needs that if its stored links
+   * lack a source that its query has now. Storing its definition unchanged computes its links anew.
    */
   static void relink(Edit edit, Relation relation) {
     Dependencies graph = edit.schema().dependencies();
@@ -204,8 +216,10 @@ public final class MaterializedViews {
 
   /**
    * Locks a view and its sources. They may have been replaced during a wait, so it repeats until a
-   * pass takes no new lock; {@code savepoint} counts the locks taken. The view's lock excludes DDL
-   * and other refreshes, so a large refresh can go on to {@code EXCLUSIVE}.
+   * pass takes no new lock; {@code savepoint} counts the locks taken.
+   *
+   * <p>The view's lock excludes DDL and other refreshes. So no second refresh holds a lock on the
+   * view when a large refresh later strengthens this one to {@code EXCLUSIVE}.
    */
   private static void lock(Editor editor, QualifiedName name) {
     SessionLocks locks = editor.context().locks();

@@ -118,7 +118,7 @@ public final class RowUndrop {
 
   private static List<String> insertAll(Backfill backfill, Options options, List<Table> tables) {
     Editor editor = backfill.editor();
-    // Mark the foreign keys as not valid while the rows arrive.
+    // Mark the foreign keys as not valid while the rows arrive. `part()` is the key with that mark.
     editor.run(edit ->
         foreignKeys(edit, tables)
             .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
@@ -151,6 +151,11 @@ public final class RowUndrop {
         .toList();
   }
 
+  /**
+   * The position of a present column in the past rows, or -1 if it was added since. Throws if a
+   * rewrite has replaced the column's values or its type has changed, because the old values no
+   * longer fit the column.
+   */
   private int formerPosition(SqlColumn column) {
     int at = Lists.transform(former.columns(), SqlColumn::field).indexOf(column.field());
     if (at >= 0
@@ -212,9 +217,12 @@ public final class RowUndrop {
   }
 
   /**
-   * Inserts those of these past rows that the table lacks, and returns their number. History hides
-   * erased rows, but the copy in this region may lack the latest erasures. So it locks the keys,
-   * which leaves out the erased ones.
+   * Inserts those of these past rows that the table lacks, and returns their number.
+   *
+   * <p>An erased row must not return. History hides erased rows, but the keys come from this
+   * region's copy, which may lack the latest erasures. So this method locks the keys with {@code
+   * lockUnerased}, which returns only those that were not erased, and reads the past rows of only
+   * these keys.
    */
   private int insert(Context context, List<Key> batch) {
     List<Key> keys = context.transaction().table(table.spec()).lockUnerased(batch);
@@ -226,7 +234,8 @@ public final class RowUndrop {
             .flatMap(Optional::stream)
             .toList();
     List<@Nullable Object[]> rows = missing(context, unerased, Guard.LOCK);
-    // Without finish(), the writer does not look for the parents of a batch.
+    // The writer's finish() would run the checks of foreign keys. It is left out, because the
+    // parents may arrive in a later batch.
     new RowWriter(backfill.library(), context).insertWithKeys(table, rows);
     return rows.size();
   }
@@ -235,7 +244,12 @@ public final class RowUndrop {
    * Returns the past rows that the table lacks, with the present columns. Throws if one of them
    * can't return.
    *
-   * @param guard {@code NONE} in the first pass, and {@code LOCK} in the second
+   * <p>A past row whose key is in use, in any home, is left out. That is no conflict if the present
+   * row is the same, as after an earlier run of this undrop. The other rows get defaults for
+   * columns that were added since, and must satisfy the table's present unique indexes and checks.
+   *
+   * @param guard {@code NONE} in the first pass, which reads without locks, and {@code LOCK} in the
+   * second, which locks the keys that it reads
    */
   private List<@Nullable Object[]> missing(Context context, List<Row> batch, Guard guard) {
     TableReader reader = new TableReader(context.transaction(), context);
@@ -251,12 +265,17 @@ public final class RowUndrop {
         onConflict("its key");
       }
     }
+    // Second pass in a table with home_of: each row gets the present home of its parent, and
+    // PRESENCE keeps that parent from being removed. The home is part of the stored key, so the key
+    // is built anew. If the key has a hidden component, it keeps that of the old key.
     if (guard == Guard.LOCK && table.parentPosition().isPresent()) {
       new RowHomes(context, Guard.PRESENCE).place(table, rows);
       rows.replaceAll(row -> table.codec().withKey(row, () -> KeyValues.last(RowCodec.keyOf(row))));
     }
     RowChecks checks = RowChecks.of(backfill.library(), context, table);
     rows.forEach(row -> checks.generate(row, context));
+    // The table's own key was checked above. If an index has claims, they are searched in its
+    // place, because they reserve a value in all homes.
     for (Index index : table.allIndexes()) {
       if (index.isUnique() && !index.isKey()) {
         removeDuplicates(context, index.claims().orElse(index), rows, guard);
@@ -309,8 +328,10 @@ public final class RowUndrop {
   }
 
   /**
-   * Whether a present row equals a past one. It ignores a move to another home, and the columns
-   * that were added since, whose defaults may be volatile.
+   * Whether a present row equals a past one. It ignores the columns that were added since, whose
+   * defaults may be volatile. It also ignores a move to another home if the column with the home is
+   * hidden, or the row inherits its home from a parent. A visible home column that the row sets
+   * itself is compared like any other.
    */
   private boolean isSame(Row stored, @Nullable Object[] present) {
     @Nullable Object[] old = convert(stored, at -> present[at]);

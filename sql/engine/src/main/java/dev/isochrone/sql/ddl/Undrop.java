@@ -111,6 +111,8 @@ public final class Undrop {
   public List<String> validate() {
     List<String> failures = validate(edit.editor(), validations);
     for (Table table : edit.schema().tables()) {
+      // Only the returning tables can have missed a change of a type. A materialized view returns
+      // without rows.
       if (wasDropped(table)
           && table.materialization().isEmpty()
           && table.columns().stream().anyMatch(column -> column.type().isUserDefined())) {
@@ -198,6 +200,8 @@ public final class Undrop {
             .toList();
     bring(arrivals, objects);
     for (SqlObject object : objects) {
+      // A sequence that was not dropped with the table may have been restarted since these rows
+      // were written.
       if (object.definition().body() instanceof SequenceDefinition sequence
           && sequence.restart().generation() > 0
           && !isSameDrop(object, wanted)) {
@@ -211,7 +215,10 @@ public final class Undrop {
   /**
    * Brings back the views on the object. A view returns if it needs no other dropped table, and was
    * dropped together with the table or with one of its predecessors, the tables that it has
-   * replaced by a load.
+   * replaced by a load. {@code drops} has the times of all these drops.
+   *
+   * <p>Of what a view needs, only other views come back with it. If it also needs a dropped table,
+   * {@code bring} throws, and the view stays dropped with a note.
    */
   private void bringViews() {
     Set<HlcTimestamp> drops =
@@ -247,7 +254,10 @@ public final class Undrop {
         saved, edit.schema(), edit.context().random(), dropOf(wanted).orElseThrow());
   }
 
-  /** Adds these kept objects to the draft. It changes nothing if it throws. */
+  /**
+   * Adds these kept objects to the draft. It changes nothing if it throws. Each table keeps its id
+   * and its rows, except those of materialized views, which become new, empty tables.
+   */
   private void bring(Arrivals arrivals, List<SqlObject> objects) {
     Arrivals.Fitted fitted = arrivals.fit(objects);
     checkViews(fitted.tables().values());
@@ -308,6 +318,8 @@ public final class Undrop {
         throw SqlState.INVALID_OBJECT_DEFINITION.error(
             "the tables of the view %s have changed; create the view again", view.get().name());
       }
+      // An object with both a query and a table is a materialized view. It must still keep the rows
+      // of its sources in their residency domains.
       after
           .table(table.name())
           .filter(any -> view.isPresent())
@@ -317,9 +329,13 @@ public final class Undrop {
   }
 
   /**
-   * Plans the validation of the returning tables' foreign keys, if the parent was not dropped
-   * together with the child or the rows may have to move. Also adds the keys again that a drop has
-   * <b>severed</b>: removed from a child when it dropped the parent.
+   * Plans the validation of the returning tables' foreign keys, in two cases. If the parent was not
+   * dropped together with the child, it may have lost rows since. And if a key that gives homes is
+   * not valid, its validation moves the rows to their parents' homes.
+   *
+   * <p>Also adds the keys again that a drop has <b>severed</b>: removed from a child when it
+   * dropped the parent. That needs the parent to be in the schema, and one of the two tables to be
+   * returning now. A child that a restore has stored under another name is left alone.
    */
   private void bringForeignKeys() {
     Schema schema = edit.schema();
@@ -341,7 +357,11 @@ public final class Undrop {
     }
   }
 
-  /** Adds a severed foreign key again, unless another key has taken its place. */
+  /**
+   * Adds a severed foreign key again. It only leaves a note if the tables no longer have the
+   * columns, types, unique index or residency that the key needs, or if another constraint has
+   * taken its name, or another key its columns.
+   */
   private void rejoin(Table child, Part.ForeignKey key, Table parent) {
     Reference reference =
         new Reference(child, key.withNumber(child.definition().freePartNumber()), parent);

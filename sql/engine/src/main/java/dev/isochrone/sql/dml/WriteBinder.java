@@ -118,6 +118,7 @@ final class WriteBinder {
     } else {
       change = insert((Write.Insert) write);
       if (((Write.Insert) write).onConflict().isPresent()) {
+        // RETURNING of an upsert can name xmax, which tells an updated row from an inserted one.
         scope = outer.with(List.of(ChangedRows.xmax(target.scan().outputs()))).with(from.ranges());
       }
     }
@@ -156,8 +157,9 @@ final class WriteBinder {
     boolean readsMore =
         role != Role.ALONE || values.orElse(List.of()).stream().anyMatch(Scalars::hasSubquery);
     List<ValueSlot> slots = target.scan().outputs();
-    // The statement reads the target if a condition or a new value uses one of its columns. A
-    // column that only keeps its value does not count.
+    // The statement reads the target if a condition or a new value uses one of its columns. The new
+    // row has a value for every column, and a column that SET does not name has its own slot there.
+    // Such a column only keeps its value, so it is replaced by a constant for this test.
     readsTarget |=
         Stream.<Scalar>concat(
                 found.allNodes().flatMap(node -> node.scalars().stream()),
@@ -173,6 +175,7 @@ final class WriteBinder {
       binding.security().restrict(target.scan(), Privilege.SELECT);
     }
     Node locked = new Locks(binding, found).ofTarget(found, target.scan(), mode, readsMore);
+    // The last argument says whether other tables are joined, so that a row can be found twice.
     return new Update(
         binding.planner().plan(locked),
         target.scan(),
@@ -196,6 +199,7 @@ final class WriteBinder {
   }
 
   private Modification insert(Write.Insert insert) {
+    // A clause that names its keys or its constraint reads these columns.
     readsTarget |=
         insert
             .onConflict()
@@ -225,6 +229,8 @@ final class WriteBinder {
       return new Values(slots, List.of(row(List.of(), List.of())));
     }
     Query query = insert.source().get();
+    // A plain VALUES list, without further clauses and without * in its first row, is bound value
+    // by value, so that each value gets the type of its column. Anything else is a query.
     if (query.body() instanceof Query.Values values
         && query.isOnlyBody()
         && values.rows().get(0).stream()

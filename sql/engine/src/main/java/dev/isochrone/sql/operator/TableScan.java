@@ -108,9 +108,12 @@ public record TableScan(
   }
 
   /**
-   * Runs a lookup in the known homes. It reuses entries that {@code offerEntries} has left. If the
-   * homes would take a search for a tenant, a lookup of one unique value first tries the home of
-   * this region, because a hit there saves that search.
+   * Runs a lookup in the known homes. It reuses entries that {@code offerEntries} has left.
+   *
+   * <p>If the homes would take a search for a tenant, a lookup of one unique value first tries the
+   * home of this region, because a hit there saves that search. It does not if the transaction
+   * can't use the index, or if the search for the tenant goes by the same index, and so would do
+   * the same.
    */
   private Iterator<@Nullable Object[]> find(Lookup lookup, Execution run) {
     TableReader reader = reader(run);
@@ -195,8 +198,10 @@ public record TableScan(
   }
 
   /**
-   * Whether the caller's rights allow a path. A path that can tell of rows in any home needs the
-   * right to read all of them.
+   * Whether the caller's rights allow a path. A caller that may read all rows of the table may
+   * follow any path. A caller with rights in only some homes needs a path that reads just the homes
+   * that the conditions name. The index's entries, if it has any, must also be in the homes of
+   * their rows. Otherwise they could tell of rows in any home.
    */
   boolean mayFollow(IndexPath other, Execution run) {
     Store store = run.context().store();
@@ -207,9 +212,15 @@ public record TableScan(
   }
 
   /**
-   * Whether a path reads only the homes that the conditions allow. A path {@code findsHomes} if it
-   * names unique values or a parent, for which a search asks only some homes. {@code prefixMin} is
-   * the number of leading columns that a lookup in the index needs.
+   * Whether a path reads only the homes that the conditions allow.
+   *
+   * <p>With a locality, that is so if the homes are known, if the table is global and so needs one
+   * home, or if the path {@code findsHomes}: it names unique values or a parent, for which a search
+   * asks only some homes.
+   *
+   * <p>Without a locality, a lookup in the index must need leading columns ({@code prefixMin}),
+   * which include those that choose the home. The path must then have values for all of them, or
+   * the conditions must limit the home column.
    */
   public boolean namesHomes(IndexPath other) {
     if (table.locality().isPresent()) {
@@ -227,9 +238,12 @@ public record TableScan(
 
   /**
    * Refuses the scan of a table whose rows are divided among residency domains, so that a session
-   * doesn't take the rows of one domain for the whole table. The scan is allowed if the session has
-   * chosen this domain. Without a choice, it is allowed only if its result is complete, as when it
-   * names its homes.
+   * doesn't take the rows of one domain for the whole table.
+   *
+   * <p>If the session has made a choice, the scan is allowed only if it has chosen this node's
+   * domain, by its name or as the local one. Without a choice, the scan is allowed only if its
+   * result is complete: it names its homes, or unique values or a parent, or the table has a single
+   * home, which this node can reach.
    */
   void checkDomain(Context context) {
     if (!Border.divides(table.spec()) || Temporary.has(table.spec())) {
@@ -296,6 +310,7 @@ public record TableScan(
 
   /** Whether it gets one row by its key. */
   public boolean isOneRow() {
+    // An equality with ANY has a list of values, and so can get several rows.
     return isGet() && !Iterables.any(path.orElseThrow().equalities(), IndexPath.Equality::isAny);
   }
 

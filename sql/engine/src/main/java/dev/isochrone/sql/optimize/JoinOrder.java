@@ -172,8 +172,18 @@ final class JoinOrder {
   }
 
   /**
-   * Orders the candidates for the next step from worst to best. An input that depends on outer rows
-   * can't be hashed, so it comes as early as possible.
+   * Orders the candidates for the next step from worst to best. The first difference decides. The
+   * better input:
+   *
+   * <ol>
+   * <li>has the lower penalty;
+   * <li>depends on outer rows. It can't be hashed, so it comes as early as possible;
+   * <li>does not multiply the rows so far;
+   * <li>is narrowed more by the conditions that can be tested now;
+   * <li>has an equality with other slots among these conditions;
+   * <li>would be narrowed less by all remaining conditions. An input that later inputs can narrow
+   * gains from waiting for them.
+   * </ol>
    */
   private Comparator<Input> worth() {
     return Comparator.comparingInt(this::penaltyOf)
@@ -209,6 +219,7 @@ final class JoinOrder {
    * and index prefixes to the single row of a {@code KEY}.
    */
   private Reach reach(Node node, List<Condition> usable) {
+    // An input that is a join, such as an outer join, is judged by its left side.
     if (node instanceof Join outer) {
       return reach(outer.left(), usable);
     }

@@ -77,6 +77,7 @@ final class Interpreter {
         throw SqlState.FUNCTION_EXECUTED_NO_RETURN_STATEMENT.error(
             "control reached end of function without RETURN");
       }
+      // The type `trigger` means that the body must return a value, which the call ignores.
       return results.type().is(Types.TRIGGER)
           ? null
           : runner.conversions().result(result, results.type());
@@ -93,6 +94,7 @@ final class Interpreter {
   private @Nullable Object outputs() {
     List<@Nullable Object> fields = new ArrayList<>();
     results.outputs().forEach(output -> fields.add(output.content.value()));
+    // With several output parameters, the result type is a row, and differs from the first one's.
     return results.outputs().get(0).declared.equals(results.type()) ? fields.get(0) : fields;
   }
 
@@ -173,6 +175,8 @@ final class Interpreter {
         guarded(block);
       }
     });
+    // A block ends only an EXIT that names its label. An EXIT without a label, and every CONTINUE,
+    // belong to a loop.
     if (exit != null
         && !exit.continues()
         && !exit.label().isEmpty()
@@ -246,6 +250,7 @@ final class Interpreter {
       forEach(loop, numbers, number -> frame.set(counter, new Datum(Types.INT4, number)));
     } else if (loop.iteration() instanceof Pl.EachRow each) {
       try (Returned returned = rows(each.source())) {
+        // A loop over a declared cursor declares its own record variable.
         if (each.source() instanceof Pl.Bound) {
           frame.declare(
               loop.label(), each.targets().get(0).parts().get(0), new Datum(Types.RECORD, null));
@@ -299,7 +304,11 @@ final class Interpreter {
     setFound(hasItems);
   }
 
-  /** Runs the body once, and returns whether the loop goes on. */
+  /**
+   * Runs the body once, and returns whether the loop goes on. An {@code EXIT} or {@code CONTINUE}
+   * without a label, or with this loop's, is used up here. Any other stays pending, and ends the
+   * loop.
+   */
   private boolean turn(Pl.Loop loop) {
     lines(loop.body());
     Pl.Exit leaving = exit;
@@ -326,6 +335,10 @@ final class Interpreter {
    * Runs an SQL statement or an {@code EXECUTE}, and assigns its first row to the targets of {@code
    * INTO}. For a statement with {@code INTO} it takes only one row, or two with {@code STRICT}, to
    * notice a second one.
+   *
+   * <p>{@code fixed} is the statement as the function's text has it, and null for an {@code
+   * EXECUTE}. An {@code EXECUTE} runs to its end, and leaves {@code FOUND} as it is. Several rows
+   * for {@code INTO} are an error with {@code STRICT}, and for a fixed statement that writes.
    */
   private void runSql(Pl.Run run) {
     Statement fixed = run.source() instanceof EmbeddedSql sql ? sql.parsed().statement() : null;
@@ -374,6 +387,8 @@ final class Interpreter {
   }
 
   private void returnValue(Pl.Return statement) {
+    // RETURN NEXT needs a value unless the function has output parameters. RETURN needs one unless
+    // it has those, or returns a set or void.
     boolean needsValue = statement.isNext() ? results.outputs().isEmpty() : needsResult();
     if (statement.value().isPresent() != needsValue) {
       throw needsValue

@@ -128,6 +128,8 @@ public final class EntryCodec {
     this.isUnique = isUnique;
     this.areNullsEqual = areNullsEqual;
     this.hasLeadingNulls = hasLeadingNulls;
+    // The index has one home in each domain if its rule reads a column that is none of its keys.
+    // The values of that rule are the domains, and `narrow` leaves the one of this node.
     this.domain =
         (spec.placement().rule() instanceof HomeRule.ByValue rule
                 && space == Space.PLAIN
@@ -135,6 +137,8 @@ public final class EntryCodec {
             ? Optional.of(
                 new KeyPart.Text(border.narrow(spec, List.copyOf(rule.regions().keySet())).get(0)))
             : Optional.empty();
+    // The home columns are those before the last three of the hidden table's key. With a locality
+    // or a domain, that first component is no key of the index, so there are none.
     this.homes =
         spec.key().stream()
             .limit(
@@ -191,7 +195,10 @@ public final class EntryCodec {
   /**
    * The entry of a row with these values of the keys, and of the covered columns. Empty if a null
    * needs no entry: as a claim, because it equals nothing, or as the first value in the first
-   * format.
+   * format. Neither applies if nulls count as equal.
+   *
+   * <p>In a unique index, values with a null that equals nothing can occur in many rows. Their
+   * entries therefore end with the row's key, like those of any other index.
    */
   Optional<StoreTransaction.Row> entry(
       List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
@@ -222,7 +229,10 @@ public final class EntryCodec {
     return entry.document().get(COVERED_FIELD, Value.Listing.class).values();
   }
 
-  /** Whether {@link #valuesOf} has the value of a key. */
+  /**
+   * Whether {@link #valuesOf} has the very value of the key at this position. It does not for
+   * claims, nor for types whose encoding gives back only an equal value.
+   */
   boolean hasValue(int key) {
     return space != Space.CLAIMS && encoding.isExact(key);
   }
@@ -281,7 +291,11 @@ public final class EntryCodec {
     return bucketOf(key) == REPAIR_MARK_BUCKET;
   }
 
-  /** A partition key with the home of the entries that begin with these values. */
+  /**
+   * A partition key with the home of the entries that begin with these values. If the prefix lacks
+   * the value that chooses the bucket, it takes the first bucket, because all buckets have the same
+   * home.
+   */
   public Key partitionKey(List<Object> prefix) {
     return key(prefix, hashed < prefix.size() ? bucket(prefix) : 0);
   }
@@ -312,6 +326,7 @@ public final class EntryCodec {
     return isIn(Space.BY_HOME, entry);
   }
 
+  /** Whether an entry's bucket is among the {@code BUCKETS} consecutive ones of a space. */
   private static boolean isIn(Space space, Key entry) {
     long bucket = bucketOf(entry);
     return bucket - bucket % BUCKETS == space.firstBucket;
@@ -335,9 +350,12 @@ public final class EntryCodec {
   public List<ScanRange> ranges(
       List<? extends @Nullable Object> prefix, Optional<Bound> lower, Optional<Bound> upper) {
     Range<Bytes> range = encoding.range(prefix, lower, upper);
+    // No entry has a null in a home column.
     if (range.isEmpty() || homes.stream().anyMatch(home -> prefix.get(home) == null)) {
       return List.of();
     }
+    // One bucket suffices if the prefix has the value that chooses it. Entries with a null there
+    // are spread by their rows' keys, so a search for null reads all buckets.
     IntStream buckets =
         (hashed < prefix.size() && prefix.get(hashed) != null)
             ? IntStream.of(bucket(prefix))

@@ -165,6 +165,10 @@ record Runner(
     }
   }
 
+  /**
+   * Takes the table locks of the statement's plan. A read of the past, or any other read that is
+   * not strong, waits for no lock.
+   */
   private void lockTables(Prepared prepared) {
     if (!prepared.locks().isEmpty() && transactions.readsPresent(prepared.command().isWrite())) {
       statements.lockTables(prepared);
@@ -197,7 +201,9 @@ record Runner(
       }
       throw e;
     }
-    // The outcome of transactional DDL is recorded when its transaction ends.
+    // The outcome of transactional DDL is recorded when its transaction ends. That covers a
+    // transaction that needs a staged commit, and a TRUNCATE or REFRESH whose rows are in an open
+    // transaction. Other transactional DDL has changed only temporary objects.
     if (context.workspace().needsStages() || (writesOnlyRows && transactions.hasBegun())) {
       context.workspace().commands().add(detail);
     } else if (!isTransactional) {
@@ -271,6 +277,8 @@ record Runner(
         if (transactions.isAlone()) {
           throw TransactionBlocks.outsideBlock("LOCK TABLE");
         }
+        // A read-only transaction may lock tables. But a session that is forbidden to write for
+        // good must not take a lock that keeps other sessions waiting.
         if (lock.mode().isStrong() && settings.areWritesForbidden()) {
           transactions.checkWritable("LOCK TABLE");
         }

@@ -179,8 +179,11 @@ public final class PrivateSchema {
         new LinkedHashMap<>(Maps.transformValues(after, table -> relink(table, renames)));
     change.dropped().forEach(table -> nextAfter.remove(table.id()));
     for (TableSpec table : Iterables.concat(change.changed(), change.created())) {
+      // An edited form does not keep the state of a load or staged commit that is under way.
       nextAfter.put(table.id(), table.with(table.load().with(Optional.empty())));
     }
+    // Usually the edits are applied on top of the present schema. After a rename or a drop, they
+    // are applied to the basis again, so that the links of unedited tables are derived anew.
     boolean keepsLinks = renames.isEmpty() && change.dropped().isEmpty();
     return new PrivateSchema(basis, nextBefore, nextAfter, schema, keepsLinks ? schema : basis);
   }
@@ -226,6 +229,9 @@ public final class PrivateSchema {
     List<TableSpec> theirs = delta.added().stream().filter(table -> !has(basis, table)).toList();
     Set<TableName> ownNames =
         after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
+    // In this order: they have changed a table that the edits change or drop; they have taken an
+    // edited table's name; they have changed which databases survive a region; or the edits do that
+    // while they have added or changed tables.
     if (!before.values().stream().allMatch(table -> has(newest, table))
         || theirs.stream().anyMatch(table -> ownNames.contains(table.name()))
         || !survivors(newest).equals(survivors(basis))
@@ -233,6 +239,8 @@ public final class PrivateSchema {
       return Optional.empty();
     }
     // The edited tables that their changes could affect, so that only these need checking.
+    // `delta.removed()` has the old forms of all that they have changed or dropped, which an edited
+    // table may need. And their new forms may take an edited table's names.
     List<TableSpec> exposed =
         Stream.concat(
                 objectsOf(basis, delta.removed()).flatMap(this::mayNeed),
@@ -240,6 +248,7 @@ public final class PrivateSchema {
             .filter(this::isEdited)
             .distinct()
             .toList();
+    // The combined schema must keep what each side has relied on in its own schema.
     return Optional.of(new PrivateSchema(newest, before, after, schema, newest))
         .filter(both -> both.keeps(schema, exposed) && both.keeps(newest, theirs));
   }
@@ -317,6 +326,10 @@ public final class PrivateSchema {
                 && other.dependencies().of(object).stream().allMatch(this::keepsTarget));
   }
 
+  /**
+   * Whether the names of an object and of its indexes mean the same relations here as in the other
+   * schema.
+   */
   private boolean keepsNames(Schema other, SqlObject object) {
     return relationsOf(other, object)
         .allMatch(relation -> namesake(other, relation).equals(namesake(schema, relation)));

@@ -103,7 +103,13 @@ public final class ReferenceReader {
     return childColumns.stream().filter(at -> child[at] == null).count();
   }
 
-  /** Those of these children that have no parent in any home. */
+  /**
+   * Those of these children that have no parent in any home. A child with a null in the foreign key
+   * needs no parent, and is not returned.
+   *
+   * @param guard how the read of the parents is protected against other writers, for example by
+   * locks
+   */
   public List<@Nullable Object[]> orphans(
       List<@Nullable Object[]> children, TableReader reader, Guard guard, StrayListener listener) {
     List<@Nullable Object[]> rest = children.stream().filter(this::needsParent).toList();
@@ -171,7 +177,10 @@ public final class ReferenceReader {
 
   /**
    * Limits a lookup to the homes of these parents, and to those where the transaction may have
-   * strays. It does so only if all committed children are certainly in their parents' homes.
+   * strays. It does so only if all committed children are certainly in their parents' homes: this
+   * foreign key gives homes, and the children's table is <b>tied</b>, which means that its {@code
+   * home_of} key is valid. While that key is not valid, a child can be in any home, so the lookup
+   * stays as it is.
    */
   private Lookup confine(Lookup lookup, List<@Nullable Object[]> parents, TableReader reader) {
     HomeSearch search = reader.homesOf(reference.child());
@@ -223,7 +232,12 @@ public final class ReferenceReader {
     return children(parents, reader, Guard.NONE, lookup -> lookup);
   }
 
-  /** The children that are in the homes which their parents have left. */
+  /**
+   * The children that are in the homes which their parents have left. Each home is searched only
+   * for the children of the parents that were in it.
+   *
+   * @param formerParents the parents as they were before their move
+   */
   Iterator<@Nullable Object[]> leftBehind(
       List<@Nullable Object[]> formerParents, TableReader reader, Guard guard) {
     Map<String, List<@Nullable Object[]>> byHome = new TreeMap<>();
@@ -275,7 +289,13 @@ public final class ReferenceReader {
             .anyMatch(reference.searchableColumns()::contains);
   }
 
-  /** The index that finds the children of a parent. */
+  /**
+   * The index that finds the children of a parent: of the usable ones, the index that begins with
+   * the most columns of the foreign key. A partial index is not usable, because it may lack
+   * children, and neither is an inverted one. An index must also begin with at least one column of
+   * the key, and with at least {@code prefixMin} of them, because a lookup with fewer values reads
+   * the whole index.
+   */
   public Optional<Index> childIndex() {
     return reference.child().indexes().stream()
         .filter(each -> !each.isPartial() && !each.isInverted())
@@ -283,7 +303,11 @@ public final class ReferenceReader {
         .max(Comparator.comparingInt(each -> leading(each).size()));
   }
 
-  /** The leading columns of an index that belong to the foreign key. */
+  /**
+   * The leading columns of an index that belong to the foreign key and are searchable. A text
+   * column that refers to a {@code char} column is not searchable: it can name its parent with any
+   * number of spaces at the end, so only a scan finds all children.
+   */
   private List<Integer> leading(Index index) {
     return index.columns().stream().takeWhile(reference.searchableColumns()::contains).toList();
   }

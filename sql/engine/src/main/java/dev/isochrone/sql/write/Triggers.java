@@ -99,6 +99,8 @@ public final class Triggers {
   @CanIgnoreReturnValue
   public Firing begin(Table planned, Event event, Collection<Integer> assigned) {
     isOn = true;
+    // The statement may lock or write rows by the keys in its snapshot. Until it finishes, children
+    // must not follow a moved parent, because that would change their keys.
     context.workspace().nesting().setNeedsKeys(true);
     if (planned.withPartitions().stream().allMatch(each -> each.triggers().isEmpty())) {
       return none(planned);
@@ -106,9 +108,11 @@ public final class Triggers {
     Table table = writer.writable(planned);
     // The partitions come first among the backlogs, so their rows fire before the statement.
     Map<Table, Firing> partitions = beginInPartitions(table, event, assigned);
+    // The row triggers of a partitioned table fire as its partitions' copies, so leave them out.
     List<BoundTrigger> all =
         select(bind(table, event, assigned), shape -> !(table.isPartitioned() && shape.isForRow()));
     Backlog backlog = backlogOf(table);
+    // Only the first begin of an event fires BEFORE STATEMENT, and queues AFTER STATEMENT.
     if (backlog
             .ofStatement()
             .putIfAbsent(event, select(all, shape -> !shape.isBefore() && !shape.isForRow()))
@@ -136,6 +140,11 @@ public final class Triggers {
     return firings;
   }
 
+  /**
+   * The table's triggers for an event, without those that are switched off for the session's
+   * replication role. A trigger with {@code UPDATE OF} columns counts for an update only if that
+   * sets one of these columns, or a column from which one of them is generated.
+   */
   private List<BoundTrigger> bind(Table table, Event event, Collection<Integer> assigned) {
     boolean isReplica = isReplica(table);
     return table.triggers().stream()
@@ -191,8 +200,9 @@ public final class Triggers {
   }
 
   /**
-   * Whether {@code session_replication_role} is {@code replica}. If so, it throws unless the user
-   * may change the table's definition.
+   * Whether {@code session_replication_role} is {@code replica}. That switches triggers and foreign
+   * keys off, so it then throws unless the user may change the table's definition. The table's
+   * owner may. The grant {@code SCHEMA} also suffices, unless the table has row security.
    */
   private boolean isReplica(Table table) {
     boolean isReplica = context.setting(ROLE).orElse("").equals("replica");
@@ -233,6 +243,10 @@ public final class Triggers {
     }
   }
 
+  /**
+   * Fires a trigger that is no {@code BEFORE} row trigger. Its transition tables, if it has any,
+   * show the old or new versions of all rows in the backlog that this kind of event has changed.
+   */
   private void fire(BoundTrigger trigger, Event event, RowEdit edit, Backlog backlog) {
     var edits =
         Iterables.filter(
@@ -300,6 +314,10 @@ public final class Triggers {
       return new Firing(table, List.of(), beginInPartitions(table, event, List.of()));
     }
 
+    /**
+     * The triggers of the row's partition: of the one that has the old row, or else will have the
+     * new one.
+     */
     private Optional<Firing> partitionOf(
         @Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
       return partitions.isEmpty()
@@ -310,6 +328,10 @@ public final class Triggers {
                       table, oldRow == null ? Objects.requireNonNull(newRow) : oldRow)));
     }
 
+    /**
+     * Fires the {@code BEFORE} triggers of a partition, and returns false if one skips the row.
+     * Throws if they change an inserted row so that it no longer belongs in this partition.
+     */
     private boolean beforeIn(
         Firing partition,
         @Nullable Object @Nullable [] oldRow,
@@ -328,8 +350,10 @@ public final class Triggers {
     }
 
     /**
-     * Whether each row must be written before the next is computed. That is so if a trigger or
-     * function uses tables, and could otherwise miss the earlier rows.
+     * Whether each row must be written before the next is computed, because a trigger or function
+     * could otherwise miss the earlier rows. That is so from the start if a {@code BEFORE} row
+     * trigger uses tables, or {@code stepThrough} was called. It becomes so once a function has
+     * used this table since the change began.
      */
     public boolean isStepwise() {
       return usesTables || useCount() != usesAtBegin;
@@ -369,6 +393,8 @@ public final class Triggers {
       RowEdit edit = new RowEdit(oldRow, newRow);
       List<Long> numbers = new ArrayList<>();
       for (BoundTrigger trigger : after) {
+        // A trigger whose condition holds is queued here, unless it is deferred: `defer` then keeps
+        // the event among the transaction's pending checks, and returns true.
         if (trigger.appliesTo(edit, context)
             && !writer
                 .pending()

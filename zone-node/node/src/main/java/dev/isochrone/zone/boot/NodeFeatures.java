@@ -105,7 +105,10 @@ final class NodeFeatures {
   private final SqlLayer sql;
   private final GossipFeature gossip;
 
-  /** The open ports: first the one for clients, then the one for servers. */
+  /**
+   * The open ports: first the one for clients, then the one for servers. {@code listen} opens them
+   * in the opposite order, and pushes each to the front.
+   */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
 
   NodeFeatures(
@@ -303,6 +306,8 @@ final class NodeFeatures {
     features.forEach(feature -> feature.bind(metrics.registry()));
     features.forEach(feature -> feature.declare(permissions));
     features.forEach(feature -> feature.serve(clients, servers));
+    // The port for servers offers the clients' services too, behind the same checks of access, so
+    // that another node can call them in the name of one of its callers.
     delegations().serve(clients.all(), servers);
     ports.push(
         RpcServer.listen(

@@ -137,7 +137,8 @@ public record RowEraser(
 
   /**
    * Finds the rows of the next slice. A key counts if it has a stored row, a tombstone, or only a
-   * conflict record, and if its home is this region.
+   * conflict record, and if its home is this region. The map {@code stored} has all three kinds in
+   * key order; a key with only a conflict record has an empty value there.
    */
   private Slice read(
       Directory directory, TableSpec table, ScanRange range, Optional<ResumeToken> resume)
@@ -171,7 +172,9 @@ public record RowEraser(
       int examined = 0;
       for (StoredKey key : stored.keySet()) {
         // A chunk is erased together with its row. The row may have been written again since an
-        // earlier slice erased it, and must not outlive its chunks.
+        // earlier slice erased it, and must not outlive its chunks. So each key brings its row's
+        // key along, and `seen` drops the repetitions. A chunk whose row is outside the range is
+        // skipped.
         StoredKey rowKey = key.isChunk() ? Chunks.rowOf(table, key) : key;
         for (StoredKey each :
             place.contains(rowKey) ? List.of(rowKey, key) : List.<StoredKey>of()) {
@@ -221,8 +224,16 @@ public record RowEraser(
 
   /**
    * Refuses unless the leader has all rows of the table that belong to it, because the erasure
-   * would miss a row that is still on its way here. Rows can be on their way after a start, in a
-   * split or merge, while a region departs, and while a home moves to this region.
+   * would miss a row that is still on its way here. All of this must hold:
+   *
+   * <ul>
+   * <li>The leader is ready for writes, and can't be running on older disks.
+   * <li>It is taking no rows in a split or merge, and its log gives it the same slots as the
+   * directory.
+   * <li>It has the rows that a departing region or a relocation has handed to this region.
+   * <li>For each of the table's homes in this region, the rows have arrived completely and have not
+   * moved away. A multi-master table has no homes to check.
+   * </ul>
    */
   public void requireAllRows(
       Directory directory,

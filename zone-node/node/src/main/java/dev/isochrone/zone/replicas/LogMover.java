@@ -151,8 +151,11 @@ public final class LogMover implements AutoCloseable {
   private void run() {
     RegionEntry region = replicas.region();
     lastRegion = region;
+    // The child of a split that is still being prepared is not in the layout yet, but its replicas
+    // must already be opened.
     RegionEntry planned = SlotChanges.withPlannedChild(region);
     for (PartitionEntry partition : planned.layout().entries()) {
+      // A log has the number of its first partition, so this visits each log once.
       if (partition.log() == partition.id()) {
         stalls.run("the move of log " + partition.log(), () -> run(planned, partition.log()));
       }
@@ -178,8 +181,9 @@ public final class LogMover implements AutoCloseable {
 
   /**
    * Whether enough members have opened the child of a split: all members that answer, who must be a
-   * majority. Only members with the child keep its rows when they apply the fork. Always true for a
-   * transfer that is no fork, such as a merge.
+   * majority. Only members with the child keep its rows when they apply the fork. Only the log's
+   * leader can tell: its {@code followers()} are the other members that answer it. Always true for
+   * a transfer that is no fork, such as a merge.
    */
   private boolean haveChild(RegionEntry region, int log) {
     Move.Transfer copy = SlotChanges.findCopy(region.moves()).orElseThrow();
@@ -231,9 +235,22 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Takes the next step for one log. The first case that applies wins: close a replica that must be
-   * opened again, divide the log, open it, leave it, fetch the rows of a split's child that this
-   * node has missed, or lead the log's move.
+   * Takes the next step for one log. The first case that applies wins:
+   *
+   * <ol>
+   * <li>The Raft group has dismissed this member, which belongs to the target: close the log.
+   * <li>A split's child can't join the running log: close the log, so that a later poll opens it
+   * together with the child.
+   * <li>Some partitions have left the log in a division, and their stores durably have all entries
+   * up to there: they continue in their next log.
+   * <li>Some partitions have yet to leave: advance the division.
+   * <li>This node is a host, and has not opened the log: open it.
+   * <li>This node is no host, but still has the log: leave it.
+   * <li>The log has orphans: fetch their states, and then close the log, because opening it again
+   * installs them.
+   * <li>This node leads the log, which shall move: lead the move, unless a split or merge needs the
+   * log on its present nodes.
+   * </ol>
    */
   private void run(RegionEntry region, int log) throws IOException {
     PartitionLogs logs = replicas.logs();
@@ -291,9 +308,11 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Whether this node has missed the division and can't catch up in the former log. It fails to
-   * fetch the partitions' states there, and the division has happened without it: another node
-   * already has them in their next log, or the next log's first partition has since merged.
+   * Whether this node has missed the division and can't catch up in the former log. Two things must
+   * hold. This node's attempts to fetch the partitions' states in the former log are failing. And
+   * the division has happened without this node: either another host of the next log answers that
+   * it has that log, or the next log's first partition has since merged, and so has left the
+   * layout.
    */
   private boolean isMissed(RegionEntry region, NavigableSet<Integer> partitions) {
     int next = partitions.first();
@@ -325,9 +344,14 @@ public final class LogMover implements AutoCloseable {
   }
 
   /**
-   * Whether a new member may still lack the rows of a split's child. A member that has caught up
-   * from the log instead of a state must fetch those rows separately, because no log has them. The
-   * member gives no status while it installs a state, so a missing answer counts as lacking.
+   * Whether a new member may still lack the rows of a split's child. The move takes no further step
+   * until it has them. A member that has caught up from the log instead of a state must fetch those
+   * rows separately, because no log has them.
+   *
+   * <p>A member is new if the layout does not list it among the replicas yet. For each forked
+   * partition of the log, this asks for the status of the member's history, whose applied time is
+   * MIN while the child is empty. The member gives no status while it installs a state, so a
+   * missing answer counts as lacking.
    */
   private boolean mayLackChildren(RegionEntry region, int log, Group<?> group, NodeId member) {
     List<NodeEntry> node = List.of(Objects.requireNonNull(region.nodes().get(member)));
@@ -356,7 +380,10 @@ public final class LogMover implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /** Tells the controllers that the move has ended, if a majority still confirms this leader. */
+  /**
+   * Tells the controllers that the move has ended, if a majority still confirms this leader, and
+   * the group's committed members are exactly the target. Otherwise a later poll tries again.
+   */
   private CompletableFuture<?> end(Move move, int log, Group<?> group) {
     Set<MemberId> target =
         move.to().stream().map(PartitionReplica::member).collect(Collectors.toSet());
@@ -436,11 +463,18 @@ public final class LogMover implements AutoCloseable {
                 && !done.value().contains(member));
   }
 
+  /**
+   * Asks a member of a log for the members of its group. A refusal means that the member has not
+   * opened the log, or does not answer. An empty set means that it has the log, but can't vouch for
+   * the members: only a leader that a majority confirms names them, and only once their last change
+   * is committed.
+   */
   private CompletableFuture<Outcome<Set<MemberId>>> ask(
       RegionEntry region, int log, MemberId member) {
     return ask(region, log, log, member);
   }
 
+  /** The same question for one partition of the log. Any answer shows that the member has it. */
   private CompletableFuture<Outcome<Set<MemberId>>> ask(
       RegionEntry region, int log, int partition, MemberId member) {
     NodeEntry node = region.nodes().get(new NodeId(member.name()));

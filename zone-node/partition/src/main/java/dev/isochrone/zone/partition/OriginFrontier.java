@@ -47,6 +47,10 @@ public final class OriginFrontier {
    * Whether a region's writes up to its freezes of this home version are here, and so are the
    * outcomes of its transactions up to the latest of these freezes. A failover then keeps them all.
    * For the replica's own region, only its own partition counts.
+   *
+   * <p>A frontier alone does not show the outcomes: a transaction that is prepared at the origin
+   * can still commit with an earlier time. So the region's resolved timestamp must have reached the
+   * time of each freeze.
    */
   public static boolean hasResolvedFreeze(PartitionMetadata metadata, Origin origin, int version) {
     if (metadata.identity().filter(own -> own.self().origin().equals(origin)).isPresent()) {
@@ -59,7 +63,11 @@ public final class OriginFrontier {
             .noneMatch(cursor -> cursor.freezes().received().at().isAfter(resolved));
   }
 
-  /** The greatest frontier of the origin's partitions. No change that has arrived is later. */
+  /**
+   * The greatest frontier of the origin's partitions. No change that has arrived is later. It
+   * leaves out the partitions that have merged into another one, whose cursors have the frontier
+   * MAX.
+   */
   public static HlcTimestamp greatest(PartitionMetadata metadata, Origin origin) {
     return ofOrigin(metadata.parts().cursors(), origin).stream()
         .filter(cursor -> !cursor.isMerged())
@@ -122,6 +130,7 @@ public final class OriginFrontier {
         heard++;
       }
     }
+    // Each cursor says how many partitions its region had. With fewer cursors, one is missing.
     return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
   }
 
@@ -163,14 +172,19 @@ public final class OriginFrontier {
   }
 
   /**
-   * Adds a cursor for each partition that a split has added to the sender's region. The new cursor
-   * begins at the region's frontier. That frontier has not passed the split, because the parent's
-   * batches name the new number of partitions from the split on. So the region's frontier now waits
-   * for the child, and never falls.
+   * Adds a cursor for each partition that a split has added to the sender's region. Call it before
+   * the sender's cursor advances.
+   *
+   * <p>The new cursor begins at the region's frontier, the least one of the known partitions. The
+   * parent's batches name the new number of partitions from the split on. So this runs before the
+   * parent's frontier passes the split, and the region's frontier is still before all changes of
+   * the child. From now on it waits for the child too, and it never falls. For the same reason, the
+   * child begins with the region's least resolved time, received freeze and unverified time.
    */
   private static void addNewPartitions(
       SortedMap<OriginPartition, Cursor> cursors, ChangeBatch.Source sender) {
     Origin origin = sender.origin().origin();
+    // Partitions are numbered from 0, so there is no new one if the last has a cursor.
     if (cursors.containsKey(new OriginPartition(origin, sender.partitions() - 1))) {
       return;
     }

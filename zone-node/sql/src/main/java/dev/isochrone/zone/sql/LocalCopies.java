@@ -92,6 +92,10 @@ final class LocalCopies implements Snapshot {
     }
   }
 
+  /**
+   * Notes the rows that a statement may read, and chooses a moment unless there is one. If {@code
+   * isSuitable} then rejects the moment, the previous choice returns.
+   */
   @Override
   public boolean announce(Map<TableSpec, List<ScanRange>> wanted, BooleanSupplier isSuitable) {
     Map<TableSpec, List<ScanRange>> reads = context.possible(wanted);
@@ -119,8 +123,12 @@ final class LocalCopies implements Snapshot {
   /**
    * Chooses the moment of an eventual read; empty to read the newest versions. Only indexes and
    * tables with a locality need a moment: the newest versions can show a row under both or neither
-   * of its old and new index entry or home. Even these get none if there is no recent moment that
-   * all copies can serve.
+   * of its old and new index entry or home.
+   *
+   * <p>Even these get none if one of the tables has no local past, if partitions of other nodes may
+   * be far behind, or if there is no recent moment that all copies can serve. An index that is not
+   * recent is left out of the choice, so that it does not hold the tables back. The moment is the
+   * latest one that the rest can serve.
    */
   private Optional<HlcTimestamp> chooseIfNeeded(Set<TableSpec> reads) {
     if (reads.stream()
@@ -166,8 +174,12 @@ final class LocalCopies implements Snapshot {
   }
 
   /**
-   * The safe times of what a table's reads may need; none for an index that is behind. In a
-   * transaction of several statements all homes count, because later statements keep the moment.
+   * The safe times of what a table's reads may need. In a transaction of several statements all
+   * homes count, because later statements keep the moment.
+   *
+   * <p>If this node's replicas are recent, their safe time is the answer. Otherwise an index gives
+   * none, so that it does not hold the moment back. For a table, the method then reads a row of
+   * each range, to learn the safe time of whichever replica serves it.
    */
   private Stream<HlcTimestamp> safeTimes(TableSpec table) {
     List<ScanRange> ranges = isSingleStatement ? rangesOf(table) : List.of(ScanRange.ALL);
@@ -196,13 +208,18 @@ final class LocalCopies implements Snapshot {
 
   /**
    * Whether the table is read at the chosen moment, and that moment is late enough that rows with
-   * {@code home_of} are in their parents' homes; see {@link HomeTies}.
+   * {@code home_of} are in their parents' homes: it is certainly after their foreign keys became
+   * valid, and not before the last moves of rows became visible.
    */
   @Override
   public boolean covers(TableSpec table) {
     return hasMomentFor(table) && isAfter(validatedAt) && !publishedAt.isAfter(readAt());
   }
 
+  /**
+   * Whether there is a moment, the table has a local past, and no rule of the table, such as its
+   * window of history, excludes the moment.
+   */
   private boolean hasMomentFor(TableSpec table) {
     return moment().isPresent()
         && context.hasCopy(table)
@@ -234,8 +251,10 @@ final class LocalCopies implements Snapshot {
   }
 
   /**
-   * Whether the local copy of an index can serve the moment. It may still have to catch up only if
-   * the read waits for the rows of the same homes anyway.
+   * Whether the local copy of an index can serve the moment. If the table's reads need all homes
+   * that the index depends on, the statement waits for these homes anyway. The index may then still
+   * have to catch up, and only its floor matters. Otherwise it must be able to serve the moment
+   * now.
    */
   private boolean hasEntries(TableSpec index) {
     Moments.Span span = span(index);
@@ -246,7 +265,9 @@ final class LocalCopies implements Snapshot {
 
   /**
    * Whether a fragment can run on the local copy. Unlike a plain read, a fragment can't turn to the
-   * home if the copy can't serve it.
+   * home if the copy can't serve it. So the table must be announced, and this node's replicas must
+   * be able to serve the moment now. Only an eventual read may do without a moment, and reads the
+   * newest versions.
    */
   boolean canCompute(TableSpec table) {
     return FormatFeature.WEAK_READS.isOn(context.node().formatLevel())
@@ -256,6 +277,10 @@ final class LocalCopies implements Snapshot {
         && span(table).canServe(readAt());
   }
 
+  /**
+   * Whether a span can serve its own safe time, and that time is young enough for both {@code
+   * LAG_MAX} and the read level.
+   */
   private boolean isRecent(Moments.Span span) {
     Duration age = moments.age(span.safe());
     return span.canServe(span.safe()) && age.compareTo(LAG_MAX) <= 0 && level.allows(age);
@@ -291,8 +316,10 @@ final class LocalCopies implements Snapshot {
   }
 
   /**
-   * The homes whose writes the announced reads of a table or index depend on. An index that is
-   * placed otherwise than its table can name rows of all homes.
+   * The homes whose writes the announced reads of a table or index depend on. For a table, these
+   * are the homes of its announced ranges. An index has the same ones if it has its table's rule,
+   * and its rows have moved alike. An index that is placed otherwise than its table can name rows
+   * of all homes.
    */
   private Set<Region> homes(TableSpec table) {
     TableSpec owner = ownerOf(table);
@@ -319,7 +346,10 @@ final class LocalCopies implements Snapshot {
     return announced.getOrDefault(table.id(), List.of());
   }
 
-  /** Whether this region has a copy of the table that can be read as of a past moment. */
+  /**
+   * Whether this region has a copy of the table that can be read as of a past moment. {@code
+   * Moments.check} refuses a multi-master table, and a table without a window of history.
+   */
   private boolean hasPast(TableSpec table) {
     return context.hasCopy(table) && Moments.check(table).isEmpty();
   }

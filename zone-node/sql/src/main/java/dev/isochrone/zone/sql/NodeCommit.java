@@ -163,7 +163,9 @@ final class NodeCommit implements StagedCommit {
             .filter(table -> !table.load().open().orElseThrow().id().equals(own))
             .toList();
     for (TableSpec table : obstacles) {
-      // A change of a locality would wait for this transaction's table locks in the end.
+      // A table that stays open without stored locks has a replacement that is uploaded ahead, for
+      // a change of its locality. That change will need this transaction's table locks in the end,
+      // so waiting for it would be a deadlock.
       if (table.staysOpen() && !table.hasStoredLocks()) {
         throw SqlState.OBJECT_IN_USE
             .error(
@@ -190,6 +192,8 @@ final class NodeCommit implements StagedCommit {
   private HlcTimestamp closeExactly(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
+    // The last fence does not cover these tables, and they may stay closed although their own fence
+    // fails. So it must not count from here on.
     closed.forgetFence();
     HlcTimestamp fencedAt =
         closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
@@ -224,7 +228,9 @@ final class NodeCommit implements StagedCommit {
       return true;
     }
     grants.close(stored(table));
-    // Without named homes, a region that is joining could be one. Only controllers can end a hold.
+    // A hold is of no use once the commit has taken a step, which rules out the single change. If
+    // the rule names no homes, a region that is joining could be one. And only controllers can end
+    // a hold, so they must be available.
     if (steps != null
         || table.placement().rule().homes().isEmpty()
         || !changes.isAvailable(waiter)) {
@@ -258,8 +264,9 @@ final class NodeCommit implements StagedCommit {
     List<Region> homes =
         TableHomes.of(context.directory(), edited).stream().map(Home::region).toList();
     context.requirePresent(edited, homes, waiter);
-    // The fences of the present homes may skip a future one, so they don't show its lag. Waiting
-    // for it here would keep the table's writers waiting, too.
+    // Closing a table waits for its present homes, but may skip a region that only becomes a home
+    // by this commit. So that region's lag must be checked here. Waiting until it catches up would
+    // keep the table's writers waiting too, so the commit is refused instead.
     SqlErrors.throwIfRefused(
         context
             .findBehind(homes)
@@ -347,6 +354,12 @@ final class NodeCommit implements StagedCommit {
             writes, write -> mayPack ? writer.findSharedHome(hidden, write) : Optional.empty()));
   }
 
+  /**
+   * Has one node of each other residency domain do the work on the rows that this node may not
+   * read, and waits for all of them. Each node adds its rows to the hidden tables that have the
+   * work's domains, which {@code hiddenIds} names by the ids that the transaction uses. The wait
+   * ends if the statement is cancelled, or the commit is no longer open.
+   */
   @Override
   public void delegate(DomainWork work) {
     Map<Integer, Integer> hiddenIds =
@@ -374,6 +387,7 @@ final class NodeCommit implements StagedCommit {
       }
       for (var call : calls) {
         Bytes output = SqlErrors.valueOf(whileOpen.await(call));
+        // The output has no columns. Reading it throws the error that the other node may have sent.
         Outputs.read(Iterators.singletonIterator(output), 0).forEachRemaining(row -> {});
       }
     } finally {
@@ -445,7 +459,10 @@ final class NodeCommit implements StagedCommit {
 
   /**
    * Describes the hidden table that an upload needs. For a replacement it also checks the right to
-   * change the table, unless the caller lacks that right and only fills an empty table.
+   * change the table, and notes that right for the audit record.
+   *
+   * <p>There is one exception: a caller without that right may still fill an empty table, if the
+   * definition stays. That needs a closed table, because an open one could get rows meanwhile.
    */
   private DirectoryChanges.Hidden admit(Upload upload, boolean staysOpen) {
     TableSpec table = upload.table();
@@ -466,7 +483,8 @@ final class NodeCommit implements StagedCommit {
 
   /**
    * Whether a replacement only fills an empty table, and keeps its definition. That needs no right
-   * to change tables. With residency by home, no node can tell that a table is empty.
+   * to change tables. This node must be able to read all rows to tell that there are none. It can't
+   * if its region is outside the table's residency domain, and with residency by home no node can.
    */
   private boolean onlyAddsRows(TableSpec table, TableSpec successor) {
     return successor.with(table.load()).equals(table)
@@ -519,6 +537,12 @@ final class NodeCommit implements StagedCommit {
     }
   }
 
+  /**
+   * Refuses if a region's disks lack room for the patches, because a full disk could not apply them
+   * after the decision. A patch counts for each region that may store the table's rows of this
+   * gateway's residency domain. Regions that would get little are not asked, nor are failed-over
+   * ones that changes don't wait for.
+   */
   private void requireRoom(Map<TableSpec, Long> patchBytes) {
     Directory directory = context.directory();
     for (RegionEntry region : directory.regions().values()) {
@@ -566,6 +590,19 @@ final class NodeCommit implements StagedCommit {
         });
   }
 
+  /**
+   * Makes the change in the directory, in one of three ways:
+   *
+   * <ul>
+   * <li>A commit with held tables and no step so far makes one change, which fails if the holds
+   * have ended. That is tried once. In all other cases, held tables are closed first.
+   * <li>A commit that has taken steps takes the remaining ones, and applies its patches.
+   * <li>Any other commit is one plain change.
+   * </ul>
+   *
+   * @return false if a commit with steps finds that tables have changed since the change was
+   * planned
+   */
   private boolean decide(TableChange change) {
     if (!held.isEmpty() && steps == null && !hasTriedHolds) {
       hasTriedHolds = true;

@@ -119,7 +119,8 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
 
   /**
    * The load of each partition. It leaves out the partitions whose split would have to wait, so
-   * that no controller begins that split.
+   * that no controller begins that split. {@code checkSplittable} returns the reason for such a
+   * wait.
    */
   private List<NodeLoad.PartitionLoad> loads() {
     return gateway.traffic().recent(gateway.directory(), gateway.localRegion()).load().stream()
@@ -137,6 +138,10 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
         .anyMatch(leader -> isLagging(leader, directory));
   }
 
+  /**
+   * Whether any other region's changes have arrived at this leader only up to a time that is more
+   * than {@code LAG_MAX} ago. The partition's own closed timestamp stands for the present.
+   */
   private boolean isLagging(PartitionReplica leader, Directory directory) {
     long closed = leader.metadata().time().closed().millis();
     return directory.regions().values().stream()
@@ -153,6 +158,7 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
         .collect(Collectors.toSet());
   }
 
+  /** Computes an answer for a controller, if the cluster id {@code asked} is that of this node. */
   private <T> CompletableFuture<Outcome<T>> report(
       String asked, Executor thread, Supplier<T> answer) throws RefusedException {
     ClusterId cluster = gateway.directory().cluster().id();

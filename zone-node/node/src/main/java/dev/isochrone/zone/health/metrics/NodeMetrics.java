@@ -275,7 +275,11 @@ public final class NodeMetrics {
     return registry;
   }
 
-  /** {@code /metrics}. */
+  /**
+   * {@code /metrics}. Partitions and peer regions come and go, so each page registers their
+   * counters again, which keeps the existing ones, and replaces the rows of the gauges. In the
+   * meters' functions, {@code page} is this object.
+   */
   public synchronized HttpPage.Content metrics() {
     nodeStatus = status.get();
     nodeStatus.replicas().forEach(replica -> registerCacheCounters(replica.partition()));

@@ -76,6 +76,8 @@ public final class LinksFeature implements NodeFeature {
         new ReplicationService.Time(
             node.clock()::observe,
             ClockSkewGuard.of(node.clockProber().clock(), node.config().offsetMax()));
+    // The batch groups a thread's work into units, such as the handling of one received message,
+    // and delays the answers of a unit so that they leave in one message.
     ResponseBatch units = node.replicaContext().responseBatch();
     this.threads = new LinkThreads(units, node.onFailure());
     RegionInbox inbox =
@@ -157,6 +159,10 @@ public final class LinksFeature implements NodeFeature {
     return current.local().route(current.remote(), node.formatLevel());
   }
 
+  /**
+   * The deliveries for the region's present layout. It builds new ones if the layout has changed.
+   * Threads that race here may each build their own, of which the last one is kept.
+   */
   private Deliveries deliveries(LinkTarget target) {
     Layout layout = region.get().layout();
     Deliveries known = deliveries;
@@ -190,7 +196,11 @@ public final class LinksFeature implements NodeFeature {
         .toList();
   }
 
-  /** Counts the timestamps of other regions that the clock or the guard rejects. */
+  /**
+   * Counts the timestamps of other regions that are rejected as too far ahead. There are two
+   * checks, and both keep their results: {@code observe} merges the clock reading that arrives with
+   * a batch into this node's clock, and {@code guard} checks the timestamps inside the batch.
+   */
   private static ReplicationService.Time countRejections(
       LongAdder rejections, ReplicationService.Time guard) {
     return new ReplicationService.Time(

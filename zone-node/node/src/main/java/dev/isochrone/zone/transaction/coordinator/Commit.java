@@ -155,8 +155,9 @@ record Commit(
             : awaitStandbys(routes, plan, reads);
     return safe.then(awaited -> {
       Step.Start<Applied> twoPhases = () -> inTwoPhases(plan, reads.latest(), awaited);
-      // The lease of a table or advisory lock is checked between the two phases. A check before a
-      // single write would not do, because the process could pause after it.
+      // The lease of a table or advisory lock is checked between the two phases, when all rows are
+      // locked by their prepares. A check before a single write would not do: the process could
+      // pause after the check, and send the write when the lease has run out.
       if (locks.needsLease()) {
         return twoPhases.run();
       } else if (plan.isOnePhase()) {
@@ -183,10 +184,19 @@ record Commit(
   }
 
   /**
-   * Makes sure that no failover can revert what the transaction has read; see {@link ReadSources}.
-   * It waits for the standbys of the regions that take no part in the commit. Returns the time for
-   * which each prepare must wait at its own region's standbys; MIN if none. Before the format level
-   * allows such prepares, it waits for those standbys here too.
+   * Makes sure that no failover can keep this commit while it reverts what the transaction has
+   * read. A read is safe once the standbys of its region have the versions that it has seen.
+   *
+   * <ul>
+   * <li>For regions that were read but take no part in the commit, this method waits for their
+   * standbys.
+   * <li>A commit within one region needs no wait there. It gets a later time than its reads, so a
+   * cut that keeps it keeps them too.
+   * <li>In a commit over regions, each prepare waits at its own region's standbys. Before the
+   * format level allows such prepares, this method waits for those standbys too.
+   * </ul>
+   *
+   * @return the time for which each prepare must wait; MIN if none
    */
   private Step<HlcTimestamp> awaitStandbys(Routes routes, CommitPlan plan, Reads reads)
       throws RefusedException {
@@ -216,6 +226,13 @@ record Commit(
     }
   }
 
+  /**
+   * Commits with one write in the only participant. The partition remembers the result under the
+   * write session's sequence, so the write can be repeated. Giving the session back lets the
+   * partition forget that result, so a session whose outcome stays unknown is never given back.
+   *
+   * @param read the latest time of the transaction's reads; the write gets a later one
+   */
   private Step<Applied> inOnePhase(CommitPlan plan, HlcTimestamp read) {
     SessionSequence session = sessions.take();
     RowCommand.Write write =
@@ -239,9 +256,10 @@ record Commit(
   }
 
   /**
-   * Repeats a write whose outcome is unknown. The write session remembers only a write and a failed
-   * condition. Any other refusal says nothing about the first attempt, so the outcome stays
-   * unknown.
+   * Repeats a write whose outcome is unknown. The partition remembers only two results of a write
+   * session: that it has written, and that a condition has failed. So these two answers hold for
+   * the first attempt too. Any other refusal says nothing about the first attempt, and the outcome
+   * stays unknown.
    */
   private Step<Reply> repeatWrite(OriginPartition partition, Call.Write write, Refusal unknown) {
     return insist(partition, write.repeated())
@@ -296,6 +314,8 @@ record Commit(
    */
   private Step<Applied> inTwoPhases(CommitPlan plan, HlcTimestamp read, HlcTimestamp awaited) {
     List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary(), awaited);
+    // After a transient refusal nothing is prepared, so the caller may plan again. After any other,
+    // the primary may have prepared, and is told to abort.
     return trips
         .send(plan.primary(), parts.get(0), deadline)
         .orElse(refusal ->
@@ -306,7 +326,11 @@ record Commit(
         .then(prepared -> commit(plan, parts.size(), prepared.max(read)));
   }
 
-  /** Returns the latest time of all prepares. */
+  /**
+   * Sends the remaining prepares and the intents in parallel, and aborts if one fails. Returns the
+   * latest time of all prepares. The times of the intents don't count, so each stands in with
+   * {@code first}, the time of the primary's first part.
+   */
   private Step<HlcTimestamp> prepareRest(
       CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first, HlcTimestamp awaited) {
     Stream<Step<HlcTimestamp>> primary =
@@ -381,6 +405,12 @@ record Commit(
                 : commitAtDeputy(plan, deputy.get(), commit.forDeputy(time)));
   }
 
+  /**
+   * Logs the commit at the deputy, and then decides everywhere else. If the deputy's region has
+   * further participants, the deputy is asked to send their DECIDEs itself, which saves a round
+   * trip between regions. The reply {@code Decided} says that it has. After any other reply, only
+   * the deputy has written its rows.
+   */
   private Step<Applied> commitAtDeputy(
       CommitPlan plan, OriginPartition deputy, TransactionCommand.Commit commit) {
     List<OriginPartition> region = plan.in(deputy.origin());
@@ -403,8 +433,10 @@ record Commit(
           if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
             return Step.done(verdict);
           }
-          // An abort proves nothing if the decider's region was failed over. Once the verdict is
-          // forgotten, such a region aborts a transaction that its heir has completed.
+          // An abort proves nothing if the decider's region was failed over since the plan was
+          // made. Its heir may have completed the transaction, and the verdict may since be
+          // forgotten. The failed region then answers with an abort, although the transaction has
+          // committed. So the outcome is unknown.
           boolean isFailedOver =
               calls.routes().isFailedOverAfter(decider.origin(), plan.deciders().homeVersion());
           return verdict instanceof Reply.Aborted && !isFailedOver
@@ -425,6 +457,11 @@ record Commit(
         .then(replies -> finish(plan, time, all, replies));
   }
 
+  /**
+   * Ends a commit whose participants have all answered their DECIDE. It fails as committed but not
+   * applied unless each has confirmed its writes. The primary keeps the verdict for the other
+   * participants, and may now forget it. With a deputy, that is left to recovery.
+   */
   private Step<Applied> finish(
       CommitPlan plan, HlcTimestamp time, List<OriginPartition> all, List<Reply> decisions) {
     if (all.size() > 1 && plan.deciders().deputy().isEmpty()) {

@@ -151,8 +151,15 @@ final class HeldLocks {
   /**
    * Asks a leader for the locks of one batch. Answers with {@link Reply.Locked}, or with {@link
    * Reply.Waiting} after {@code patience}. With a patience of zero, the leader <b>skips</b> the
-   * rows that others have locked: it does not grant them, and lists them in its reply. This method
-   * asks again only if a new leader has collected this node's locks during the call.
+   * rows that others have locked: it does not grant them, and lists them in its reply.
+   *
+   * <p>This method asks again only if a new leader has collected this node's locks during the call.
+   * The grant may then come from the former leader, and the new one would not know it. For some
+   * seconds after a collection ({@code isInDoubt}), the call also demands that the leader confirms
+   * that it still leads.
+   *
+   * <p>Without the format feature {@code LOCK_MODES}, the older call {@code Lock} is sent. It
+   * always locks in the mode WRITE, and its answer {@code Rows} counts as a grant of all rows.
    */
   Step<Reply> acquire(
       Routes.Batch batch, LockRequest request, Duration patience, TimeLimit deadline) {
@@ -203,8 +210,15 @@ final class HeldLocks {
   }
 
   /**
-   * Records the locks that a reply grants. Records nothing and returns false if a new leader has
-   * collected since the call began, because that leader may lack these locks.
+   * Records the locks that a reply grants. A row gets a grant unless the leader has skipped it, or
+   * the transaction's lock on it already covers the mode.
+   *
+   * <p>Records nothing and returns false if a new leader has collected since the call began,
+   * because that leader may lack these locks. A collection is counted before it calls {@code list},
+   * and both methods are synchronized. So either {@code list} sees these locks, or this method sees
+   * the new count.
+   *
+   * @param collections the number of collections when the call began
    */
   private synchronized boolean note(
       Routes.Batch batch, RowLockMode mode, Reply.Locked reply, long collections) {
@@ -264,7 +278,12 @@ final class HeldLocks {
     return dropped;
   }
 
-  /** Forgets the grants after a mark, but only for the rows that match, and returns those rows. */
+  /**
+   * Forgets the grants after a mark, but only for the rows that match, and returns those rows. A
+   * row is in {@link #grants} once for each of its grants, and each visit takes one grant back. The
+   * list itself stays as it is, so that the marks stay valid. It can therefore name grants that are
+   * gone, which {@code dropLast} ignores.
+   */
   synchronized SortedSet<StoredKey> dropSince(int mark, Predicate<StoredKey> isUnwanted) {
     SortedSet<StoredKey> dropped = new TreeSet<>();
     for (StoredKey key : grantsSince(mark)) {
@@ -331,7 +350,11 @@ final class HeldLocks {
     asked.forEach(partition -> leaders.visit(partition.origin(), id));
   }
 
-  /** The next locks that a new leader asks for. */
+  /**
+   * The next page of the locks that a new leader asks for: those in its region and its slots. The
+   * leader names the last lock of its previous page. If that lock is of this transaction, the page
+   * continues after it, and otherwise it starts at the first lock.
+   */
   synchronized List<Reply.Holding> list(Call.Collect wanted) {
     Optional<Reply.Holding> after = wanted.after().filter(last -> last.owner().equals(id));
     Map<StoredKey, Held> rest =
@@ -344,6 +367,10 @@ final class HeldLocks {
         .toList();
   }
 
+  /**
+   * Whether a key is in one of these ranges. A key of a table that is not hash-partitioned has no
+   * slot, and matches any range.
+   */
   private static boolean isIn(List<SlotRange> slots, StoredKey key) {
     return slots.stream().anyMatch(range -> key.slot().map(range::contains).orElse(true));
   }

@@ -351,6 +351,7 @@ public final class Transaction {
     }
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
     requireRoomToRead(get, distinct.size());
+    // Rows that the transaction has written are answered from its buffer.
     distinct.keySet().removeIf(key -> get.findOwn(key) != null);
     Step<Map<StoredKey, StoredRow>> found =
         distinct.isEmpty()
@@ -581,8 +582,11 @@ public final class Transaction {
   }
 
   /**
-   * Adds a write to the buffer, after checking the limits, and after locking the row if {@code
-   * locksAll}.
+   * Adds a write to the buffer, after checking the limits. With {@code locksAll}, it first locks a
+   * row that the transaction has neither read nor written.
+   *
+   * <p>Once a transaction has many writes, the entries of its indexes go into packed <b>blocks</b>.
+   * These skip the search for an earlier write of the key, so each counts as a new row.
    */
   private Step<Key> buffer(PlacedKey placed, Optional<Document> document, TimeLimit deadline)
       throws RefusedException {
@@ -721,6 +725,7 @@ public final class Transaction {
 
   private Step<Committed> startCommit(
       TransactionId attempt, WriteConcern concern, TimeLimit deadline) throws RefusedException {
+    // Without writes, a commit has work only if the transaction has both locks and reads.
     if (isReadOnly() || (writes.isEmpty() && reads.count() == 0)) {
       return Step.done(new Committed(reads.snapshot(), List.of()));
     }
@@ -768,6 +773,7 @@ public final class Transaction {
   private void afterCommit(@Nullable Outcome<Committed> outcome) {
     Ending ending = Ending.UNKNOWN;
     if (outcome instanceof Outcome.Refused<Committed> refused) {
+      // The caller waits until the table is open again, and repeats the commit.
       if (failsAlone && Refusals.isClosed(refused.refusal())) {
         state.set(State.OPEN);
         return;
@@ -775,6 +781,7 @@ public final class Transaction {
       ending = Ending.of(refused.refusal());
     } else if (outcome instanceof Outcome.Done<Committed> done) {
       ending = Ending.COMMITTED;
+      // Later snapshots of this node must not be earlier than what this commit wrote or read.
       node.onSeen(done.value().versions().isEmpty() ? reads.latest() : done.value().time());
     }
     end(State.COMMITTING, ending);
@@ -840,7 +847,11 @@ public final class Transaction {
 
   /**
    * Updates the expiry and the memory, and rolls back if the statement's failure ends the
-   * transaction. The outcome is null after an exception.
+   * transaction. The outcome is null after an exception, which always ends it.
+   *
+   * <p>Of the refusals, only conflicts and deadlocks ({@code READ_AGAIN}) end it. With {@code
+   * failsAlone} it survives a deadlock, and at READ COMMITTED also a conflict, because the
+   * statement can run again with a new snapshot.
    */
   private void afterStatement(@Nullable Outcome<?> outcome) {
     // A transaction without writes and locks expires only after it has been idle for that long.
@@ -862,12 +873,18 @@ public final class Transaction {
     }
   }
 
+  /** Reads need room only if they are remembered. */
   private void requireRoomToRead(Statements read, int rows) throws RefusedException {
     if (read.reads().isTracked()) {
       requireRoom(rows, 0, /* willWrite= */ false);
     }
   }
 
+  /**
+   * Refuses unless the transaction may have this many more rows and bytes. The memory is always
+   * checked. The limits of rows and bytes apply only to a transaction that writes or locks, because
+   * the commit of any other one has nothing to do.
+   */
   void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
     if (willWrite || !isReadOnly()) {
       requireLimits(rows, bytes);
@@ -899,6 +916,7 @@ public final class Transaction {
 
   /** An estimate of what the transaction keeps on this node's heap. */
   public long heapBytes() {
+    // At READ COMMITTED, the last view has reads of its own.
     Reads viewed = lastView.statements.reads();
     return reads.bytes()
         + (viewed == reads ? 0 : viewed.bytes())

@@ -140,8 +140,8 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       TimeLimit deadline,
       Consumer<Outcome<Reply>> onOutcome) {
     Answer reply = new Answer(call.isLogged(), onOutcome);
-    // Small calls share a stream to the node. Scans, fragments and large calls get a gRPC call
-    // each.
+    // Small calls share a stream to the node. Scans, fragments of queries (Compute) and large calls
+    // get a gRPC call each, as do all calls if the format level has no such streams.
     if (FormatFeature.STREAMED_CALLS.isOn(formatLevel())
         && request.getCall().size() <= STREAMED_BYTES_MAX
         && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
@@ -157,7 +157,8 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       onOutcome.accept(Outcome.refused(STOPPING));
       return;
     }
-    // A call that is made while another is served must not end with that one.
+    // A gRPC call inherits the current context, and is cancelled with it. A call that is made while
+    // another is served must not end with that one, so it starts in the root context.
     Context.ROOT.run(() -> {
       var _ =
           UnaryCall.send(
@@ -257,11 +258,11 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   }
 
   /**
-   * Raises the home version by beginning an empty staged commit, whose first step is a fence, and
-   * rolling it back. If the rollback gets lost, the controllers end the commit.
+   * Raises the home version, in order to end the transaction's <b>holds</b>. A hold keeps writers
+   * from a table until the next freeze, and a new home version makes the partitions freeze.
    *
-   * <p>This ends the transaction's <b>holds</b>, which keep writers from a table until the next
-   * freeze.
+   * <p>The method begins an empty staged commit, whose first step is a fence, and rolls it back. If
+   * the rollback gets lost, the controllers end the commit.
    */
   @Override
   public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {

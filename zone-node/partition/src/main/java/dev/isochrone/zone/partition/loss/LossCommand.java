@@ -205,6 +205,7 @@ public sealed interface LossCommand extends Command {
     private static Change readChange(ByteReader in) throws FormatException {
       Change.Kind kind =
           CommandCodec.flag("conflict", in.u8()) ? Change.Kind.CONFLICT_COPY : Change.Kind.COPY;
+      // These changes come from no outbox, so their sequence is not stored, and 1 fills its place.
       return new Change(1, kind, StoredKey.decode(in.bytes()), in.bytes());
     }
 

@@ -82,7 +82,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.lockWaits = new LockWaits(context.ticker());
 
     this.openedAt = TimeGaps.now(clock);
-    // A child continues its parent's disks, which are as old as the node's start.
+    // The time at which the disks were opened tells which gap in the log's times is a stop. A
+    // replica without an identity may be the child of a split. It then continues its parent's
+    // disks, so the node's start counts, and not the opening of this replica.
     HlcTimestamp start = state.metadata().identity().isEmpty() ? context.start() : openedAt;
     this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
     this.lastChange = state.metadata().time().announced().closed();
@@ -174,6 +176,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     // The number of the encryption key of this entry. The node must know which keys, or plaintext
     // rows, its disk may have.
     int key = LogEntryCodec.keyOf(entry);
+    // The leader that proposed the entry has it decoded already, unless it is shared with other
+    // partitions.
     LogEntry decoded = batch == null || batch.isShared() ? decode(entry) : batch.logEntry();
     if (key != Keyring.PLAIN || decoded.mayHaveRows()) {
       context.keys().noteUse(key);
@@ -328,6 +332,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     try {
       return LogEntryCodec.decode(entry, context.keys());
     } catch (FormatException e) {
+      // A node that stops can no longer fetch a missing key. That is no damage of the log.
       if (key != Keyring.PLAIN && context.keys().isClosed() && context.keys().find(key).isEmpty()) {
         throw new ApplyAbandonedException("the node stops before it has got key " + key);
       }

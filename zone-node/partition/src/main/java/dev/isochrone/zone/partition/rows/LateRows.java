@@ -96,10 +96,18 @@ final class LateRows {
   }
 
   /**
-   * Handles a candidate as a late write, and returns whether it is one. It is an ordinary change if
-   * the partition has received its version before, if its epoch is from after the writer lost the
-   * row, if the stored row descends from it, or if it would win while this partition does not serve
-   * the row.
+   * Handles a candidate as a late write, and returns whether it is one. It is an ordinary change in
+   * four cases:
+   *
+   * <ul>
+   * <li>The partition has received this version before, so readers have not missed it.
+   * <li>Its home epoch is from after the writer lost the row, so the writer had the row again.
+   * <li>The stored row has its content already, or that of a later write from before the writer
+   * lost the row.
+   * <li>It would replace the stored row, and this partition does not serve the row.
+   * </ul>
+   *
+   * <p>A late write that is less than the stored row needs no rewrite, only a conflict record.
    */
   private boolean addIfLate(ChangeBatch batch, Change change, Candidate candidate)
       throws FormatException {
@@ -108,9 +116,9 @@ final class LateRows {
     Version version = late.version();
     Optional<RowVersion> own = changes.newest(key).map(row -> RepeatedVersions.decode(key, row));
     boolean wouldWin = own.isEmpty() || own.get().version().compareTo(version) < 0;
-    // A time up to the frontier suggests that the version has arrived before. But then the stored
-    // row can't be older than it, and can be absent only if the version is a deletion that
-    // retention has removed.
+    // A time up to the frontier suggests that the version has arrived before. But if it has, the
+    // stored row is at least as great, or it is absent because the version is a deletion whose
+    // tombstone has since been removed. Any other stored state shows that the version is new here.
     boolean hasHad =
         !version.stamp().at().isAfter(frontier(batch.source().origin(), version.stamp().origin()))
             && (!wouldWin || (own.isEmpty() && late.tombstone()));
@@ -122,7 +130,9 @@ final class LateRows {
     }
     Version winner =
         wouldWin ? rewrite(key, own, late, candidate, batch) : own.orElseThrow().version();
-    // No record is needed if no write was lost, or if the record exists already.
+    // No record is needed if no write was lost, or if the record exists already. No write is lost
+    // if the version is a rewrite, which no client wrote, or belongs to a patch, which the heir
+    // applies again, or if the stored row comes from the same commit.
     if (RepeatedVersions.canFailoverLose(late)
         && own.filter(row -> RepeatedVersions.isSameCommit(row, late)).isEmpty()
         && changes.conflict(new ConflictId(key, version.stamp())).isEmpty()) {
@@ -143,7 +153,12 @@ final class LateRows {
         .isPresent();
   }
 
-  /** The time up to which this partition had the writer's versions before this entry. */
+  /**
+   * The time up to which this partition had the writer's versions before this entry. If the writer
+   * has sent the batch itself, that is the frontier for the rows of the sending partition. If
+   * another region has passed the version on, it is the least frontier of all the writer's
+   * partitions.
+   */
   private HlcTimestamp frontier(OriginPartition sender, Origin writer) {
     return sender.origin().equals(writer)
         ? OriginFrontier.ofRows(before, sender)
@@ -151,10 +166,13 @@ final class LateRows {
   }
 
   /**
-   * Whether this partition serves the row: this region has not lost the row in turn, is not leaving
-   * the cluster, and has the freezes of the row's other former homes. If not, it must not rewrite
-   * the row, because it may lack the last write of another former home. It also need not, because
-   * no reader has missed the late version.
+   * Whether this partition serves the row. That takes three things: this region has not lost the
+   * row in turn ({@code PASSED_ON}), it is not leaving the cluster, and it has received the awaited
+   * freeze from each of the row's other former homes, and so all their writes before that freeze.
+   *
+   * <p>If the partition does not serve the row, it must not rewrite it, because it may lack the
+   * last write of another former home. It also need not, because no reader has missed the late
+   * version.
    */
   private boolean isServed(Candidate candidate) {
     return candidate.epoch() != Candidate.PASSED_ON
@@ -166,9 +184,13 @@ final class LateRows {
   }
 
   /**
-   * Writes the stored content again as a new local version, and returns that version. Its context
-   * covers the late version, unless the sender withholds its freeze because its disks may be older
-   * ones.
+   * Writes the stored content again as a new local version, and returns that version.
+   *
+   * <p>The version's causal context tells other regions up to which time the heir had the failed
+   * region's writes. They report a later write as lost. The context normally covers the late
+   * version, whose loss this class reports itself. But a sender that withholds its freeze may run
+   * on older disks, and may have lost earlier writes without sending them. The context is then not
+   * raised, because it would claim that the heir had those writes too.
    */
   private Version rewrite(
       StoredKey key,

@@ -113,6 +113,8 @@ public final class PartitionRows {
    */
   public static List<ConflictRecord> conflicts(PartitionStore store, StoredKey key) {
     List<ConflictRecord> found = new ArrayList<>();
+    // Records are listed for the whole table, by row and then by stamp. So start before the row's
+    // first possible record, and stop at another row, or after a page that is not full.
     Optional<ConflictId> after = Optional.of(new ConflictId(key, BEFORE_ALL));
     while (after.isPresent()) {
       List<StoredConflict> page = store.conflicts().list(key.tableId(), after, PAGE);
@@ -176,6 +178,10 @@ public final class PartitionRows {
   /**
    * Removes the row without a trace, as if it had never been written.
    *
+   * <p>A read of the past starts at a row's newest version, and takes a row without one for absent.
+   * So if retention removes the row, this raises the table's floor to that version, and earlier
+   * reads are refused instead of missing the row.
+   *
    * @param newest the current result of {@link #newest}
    */
   public void remove(StoredKey key, StoredRow newest, RowObserver.Cause cause) {
@@ -193,7 +199,11 @@ public final class PartitionRows {
     digest = digest.plus(record.digest());
   }
 
-  /** Adds or replaces a record of any keyspace, or removes it if there is one. */
+  /**
+   * Adds or replaces a record of any keyspace. If {@code record} marks a removal, this removes the
+   * stored record, if there is one. A conflict record of a detached table is ignored; its key
+   * begins with the four bytes of the table's id.
+   */
   public void put(StoredRecord record) {
     if (record.keyspace().equals(Keyspaces.CONFLICTS)
         && detached.get(Ints.fromByteArray(record.change().key().shared()))) {

@@ -133,6 +133,8 @@ public record RowBlock(
     private Mutation decode() throws FormatException {
       StoredKey key = new StoredKey(in.bytes());
       int length = in.count(1);
+      // If the next bytes equal the previous document, keep that object. No document compares as
+      // empty, so a deletion after a deletion stays one.
       if (in.compareNext(length, document.orElse(Bytes.EMPTY)) == 0) {
         in.skip(length);
       } else {
@@ -166,6 +168,8 @@ public record RowBlock(
       Bytes deflated = form.rest();
       block = new RowBlock(routedBy, writtenBy, inflate(deflated, length), deflated);
     }
+    // Walk over each key and document once, so that the iterator can rely on them. `count(1)` reads
+    // a length, and fails if fewer bytes remain. A block without rows fails too.
     ByteReader check = new ByteReader(block.rows);
     do {
       StoredKey.skip(check, check.count(1));

@@ -74,8 +74,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
     Waiter toEnd = waiter.uncancellable();
     Outcome<ChangeTablesAnswer> answer =
         insist(DefinitionsGrpc.getChangeMethod(), request.build(), toEnd);
-    // A change with held tables skips the wait in onBasis. If it is refused, its next attempt
-    // closes these tables, and gets the newer directory that way.
+    // After a refusal for an outdated basis, onBasis waits until this node has other tables. A
+    // change with held tables skips that wait: it is also refused if only the home version has
+    // risen, and the tables then stay the same. Its next attempt closes these tables, and gets the
+    // newer directory that way.
     awaitObeyed(
         change,
         SqlErrors.valueOf(held.isEmpty() ? onBasis(change.basis(), toEnd, answer) : answer),
@@ -84,8 +86,9 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   }
 
   /**
-   * Refuses a change whose fence would wait for another region. It asks for the last fence again,
-   * which disturbs no transaction.
+   * Refuses a change whose fence would wait for another region. It asks whether the fence of the
+   * present home version has ended in all regions. That starts no new fence, and so disturbs no
+   * transaction.
    */
   void probe(TableChange change, Set<Integer> closed, Waiter waiter) {
     probe(fencedTables(change, closed), waiter);
@@ -138,6 +141,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
     }
   }
 
+  /**
+   * The ids of the tables that a change must fence: those that it alters, unless they have no rows,
+   * are closed, or did not exist before.
+   */
   private static List<Integer> fencedTables(TableChange change, Set<Integer> closed) {
     return change.changed().stream()
         .filter(table -> table.attributes().links().kind() != Links.Kind.NO_ROWS)
@@ -184,9 +191,12 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
   }
 
   /**
-   * Repeats a command until its outcome is certain, or the time is over. If an answer was lost, a
-   * later refusal proves nothing unless the directory itself gave it, so the result is then
-   * unknown.
+   * Repeats a command until its outcome is certain, or the time is over.
+   *
+   * <p>An attempt whose answer was lost may have taken effect. A later refusal of the passing kind,
+   * such as a missing leader, says nothing about that attempt. So if the call ends with such a
+   * refusal, the result is the earlier unknown outcome. Any other refusal is final, and is returned
+   * as it is.
    */
   <Q, A> Outcome<A> insist(MethodDescriptor<Q, A> method, Q request, Waiter waiter) {
     AtomicReference<Optional<Refusal>> unknown = new AtomicReference<>(Optional.empty());
@@ -205,6 +215,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
         : outcome;
   }
 
+  /**
+   * Whether to send a command again: after a passing refusal or a lost answer. {@code LOCKED} is
+   * passing too, but means that another load or commit has to end first, so it goes to the caller.
+   */
   static boolean isWorthRepeating(Refusal refusal) {
     return (Waiter.isTransient(refusal) && refusal.code() != RefusalCode.LOCKED)
         || refusal.kind() == RefusalKind.UNKNOWN;

@@ -104,6 +104,12 @@ final class GrpcErasureCalls implements ErasureCalls {
     }
   }
 
+  /**
+   * Refuses a prefix that can match rows outside this node's residency domain. The erasure would
+   * not reach those rows, but restores would leave them out. Only a table whose rows lie in several
+   * domains is concerned. There, the prefix must name one domain, by containing the whole partition
+   * key or enough of it, and one of its homes must be in this node's domain.
+   */
   @Override
   public void checkInDomain(TableSpec table, Key prefix) {
     if (!Border.divides(table)) {
@@ -119,6 +125,12 @@ final class GrpcErasureCalls implements ErasureCalls {
     }
   }
 
+  /**
+   * Keeps two kinds of dropped tables from being undropped, because they may still have the erased
+   * values. The first are the table's relatives, such as its form before a rewrite. Another
+   * restored copy that is in use keeps its rows, so the tables that it has replaced are spared. The
+   * second are the dropped tables that referred to this one, directly or through each other.
+   */
   @Override
   public void markDropped(TableSpec table) {
     List<TableSpec> relatives = relativesOf(table);
@@ -187,6 +199,7 @@ final class GrpcErasureCalls implements ErasureCalls {
   @Override
   public boolean keepsConflictsFor(Duration time) {
     Duration kept = node.config().retention().conflicts();
+    // Zero means that conflict records are never removed.
     return kept.isZero() || kept.compareTo(time) >= 0;
   }
 
@@ -197,8 +210,13 @@ final class GrpcErasureCalls implements ErasureCalls {
 
   /**
    * When a region last lost writes and the others kept parts of its transactions; MIN if none has.
-   * That happens when a region departs with lost writes, and when a cut reverts nothing, which has
-   * the time MAX.
+   * There are two such cases, and the later time counts:
+   *
+   * <ul>
+   * <li>A region was declared lost. Its {@code sharedUpTo} is the time up to which all others have
+   * its versions. A planned removal has MAX there, and does not count.
+   * <li>A cut has the time MAX, which means that the heirs revert nothing. Its end counts.
+   * </ul>
    */
   @Override
   public HlcTimestamp lastTornTransactions() {
@@ -254,9 +272,13 @@ final class GrpcErasureCalls implements ErasureCalls {
   }
 
   /**
-   * Whether the table's rows may have moved since the erasure began. A leader's other home version
-   * proves no move, because DDL on any table raises it, too. But this node can judge only the
-   * versions that it knows, so an unknown one counts as a move.
+   * Whether the table's rows may have moved since the erasure began. They have if this node's
+   * directory shows a move.
+   *
+   * <p>A leader's other home version proves no move, because DDL on any table raises it, too. But
+   * this node can judge only the versions from the erasure's beginning to its present directory. A
+   * leader with an older or newer one counts as a move, except for a multi-master table, whose rows
+   * have no home.
    */
   private boolean mayHaveMoved(TableSpec table, int leaderVersion) {
     Routes routes = new Routes(directory());
@@ -282,12 +304,15 @@ final class GrpcErasureCalls implements ErasureCalls {
             Ancestry.rootOf(node.cluster(), spec),
             Ancestry.sparedBy(spec, relativesOf(spec)),
             fields.subList(first, fields.size()));
+    // With residency by home, the record names the table's homes, and they go into its key.
     String own = spec.placement().isResidentByHome() ? String.join(",", table.homes()) : "";
     Document row =
         Document.from(scope)
             .with(Document.of(Map.of(ErasureScope.TIME, upTo.packed(), ErasureScope.HOMES, own)));
     createRecords();
     for (List<Key> some : Iterables.partition(prefixes, RECORDS_IN_FLIGHT_MAX)) {
+      // NO_SUCH_TABLE is repeated too, because the table of erasures may only just have been
+      // created.
       var _ =
           SqlErrors.valueOf(
               waiter.repeat(

@@ -107,6 +107,13 @@ public final class OwnClaim {
     LockKeeper.wake(decided);
   }
 
+  /**
+   * Replaces the claim, and gives it to this node's keeper. Returns the requests of other owners
+   * that this has decided. The caller wakes them once it no longer holds this monitor.
+   *
+   * <p>The skipped nodes only grow while the claim is strong, and are forgotten once it was weak.
+   * If a held mode excludes a table's writers, every other node without a running lease is added.
+   */
   private synchronized List<CompletableFuture<Boolean>> store(
       Set<LockMode> held, Optional<Claim.Request> request) {
     Set<NodeId> skipped = claim.isStrong() ? claim.skipped() : Set.of();
@@ -116,7 +123,8 @@ public final class OwnClaim {
               Sets.difference(cluster.nodes(), informed()), node -> !node.equals(cluster.self()));
       skipped = Set.copyOf(Sets.union(skipped, silent));
     }
-    // Only a claim that is strong or has a request needs a new version.
+    // Versions order the messages that other keepers get. So a claim needs a new one only if it was
+    // strong until now, or has a request.
     boolean isSent = claim.isStrong() || request.isPresent();
     HlcTimestamp version = isSent ? versions.get() : claim.version();
 
@@ -124,7 +132,10 @@ public final class OwnClaim {
     return local.store(claim);
   }
 
-  /** Notes the keepers that have accepted a bid. Others may have missed it. */
+  /**
+   * Notes the keepers that have accepted a bid, and makes the claim valid for their lease. The
+   * other keepers may have missed the bid, so their earlier leases no longer count.
+   */
   synchronized void onAccepted(Set<NodeId> keepers, TimeLimit lease) {
     if (!isLost()) {
       validUntilNanos = lease.endNanos();
@@ -135,7 +146,8 @@ public final class OwnClaim {
 
   /**
    * Notes a keeper's answer to a renewal, and extends the claim's validity if a quorum now has
-   * leases that last as long.
+   * leases that last as long. For example, with three keepers whose leases end at 10, a first
+   * renewal until 12 changes nothing. The second one until 12 makes the claim valid until then.
    *
    * @param isHome whether the keeper may grant advisory locks; if not, it does not count for them
    */
@@ -157,8 +169,8 @@ public final class OwnClaim {
 
   /**
    * Whether keepers may have forgotten a strong mode: the leases of the last quorum have run out,
-   * or a home of the table was failed over or removed. A cluster of one node needs no leases. No
-   * later renewal undoes a loss.
+   * or a home of the table was failed over or removed, and so is missing from {@code
+   * cluster.regions()}. A cluster of one node needs no leases. No later renewal undoes a loss.
    */
   public synchronized boolean isLost() {
     if (!isLost && claim.holdsStrong()) {

@@ -195,7 +195,8 @@ public final class CheckpointManager implements RecoveryPoints {
   /**
    * Makes the first checkpoint of a split's child, if a crash came between the writing of its store
    * and {@link #onInherited}. The child got its rows from its parent's files, so no log could bring
-   * them back after a power loss.
+   * them back after a power loss. Such a replica has no checkpoint and no identity yet, but its
+   * metadata says that it is taking slots.
    */
   private void completeFork(PartitionMetadata metadata) throws IOException {
     if (lastCheckpoint.equals(LogPosition.START)
@@ -253,6 +254,7 @@ public final class CheckpointManager implements RecoveryPoints {
       isGrowthEstimated = false;
       lastCopyIndex = metadata.applied().index();
       copy(metadata.applied(), this::verifyInBackground);
+    // After a failed copy, only the growth of the log leads to the next attempt.
     } else if (!failing) {
       onMaintained(metadata);
     }
@@ -261,6 +263,8 @@ public final class CheckpointManager implements RecoveryPoints {
   @Override
   public void onMaintained(PartitionMetadata metadata) {
     RunStatus runs = engine.runStatus();
+    // The position may equal that of the last checkpoint: a merge replaces files, but applies no
+    // entry.
     if (canCopy()
         && !lastCheckpoint.isAfter(metadata.applied())
         && keepsTooManyDeletedFiles(runs)) {
@@ -295,7 +299,8 @@ public final class CheckpointManager implements RecoveryPoints {
 
   /**
    * Whether the log has grown enough since the last copy, in bytes or in entries. A full disk or a
-   * failed attempt divides the usual interval.
+   * failed attempt divides the usual interval. With a full disk, the first flush after a start
+   * always counts, because the growth before the start is only an estimate.
    */
   private boolean hasLogGrown(PartitionMetadata metadata, long logBytes) {
     int parts = isDiskFull ? FULL_DISK_FACTOR : failing ? RETRIES_PER_INTERVAL : 1;
@@ -307,10 +312,16 @@ public final class CheckpointManager implements RecoveryPoints {
 
   /**
    * Whether to make a checkpoint early, to free files that the engine has deleted but the newest
-   * checkpoint still links to. These files must exceed a third of Xodus: its cleaner has then read
-   * that much, so the cost per write does not grow with the store. They must also exceed a minimum,
-   * which is at least a sixth of a store that has all rows in runs. After a scrub or a start, one
-   * such file is enough, because it may contain rows that were erased.
+   * checkpoint still links to.
+   *
+   * <p>These files must exceed a third of Xodus. A checkpoint reads all of Xodus, but Xodus'
+   * cleaner has then already read a third of that, so the cost per write does not grow with the
+   * store. They must also exceed a minimum, which is at least a sixth of a store that has all rows
+   * in runs. A full disk divides both limits.
+   *
+   * <p>After a <b>scrub</b>, the periodic pass over all runs, or after a start, one such file is
+   * enough, because it may contain rows that were erased. Both show in a time of the last scrub
+   * that differs from {@code lastCopyScrub}.
    */
   private boolean keepsTooManyDeletedFiles(RunStatus runs) {
     long floor =
@@ -373,6 +384,12 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
+  /**
+   * Verifies the copy, and makes it the newest checkpoint. A call that the operating system
+   * refuses, as on a full disk, says nothing about the content, so the checkpoint is only tried
+   * again later. Damaged content or a failed sync means that the engine's files can't be trusted,
+   * and stops the replica.
+   */
   private void verify(LogPosition position, Runnable step) {
     try {
       verifyAndPublish(CheckpointFiles.Depth.RECORDS, step);

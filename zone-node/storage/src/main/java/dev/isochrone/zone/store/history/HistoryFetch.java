@@ -50,14 +50,20 @@ public final class HistoryFetch {
    * The state of a replica's history.
    *
    * @param applied the time that the replica's log has reached
-   * @param isNodeCopying whether the replica's node is copying any history. Others wait for a
-   * replica with a gap only while this is true. Each copy ends, so replicas that wait only for each
-   * other give up
+   * @param isNodeCopying whether the replica's node has lately copied a page of any history. Other
+   * replicas prolong their wait for a replica with a gap only while this is true. Otherwise two
+   * replicas that both have a gap would wait for each other forever. As it is, neither finds a
+   * source, so neither node stays copying, and both abandon their gaps after {@code SOURCE_WAIT}
    */
   public record Status(HlcTimestamp applied, boolean hasGap, long bytes, boolean isNodeCopying) {}
 
   /** A replica that history can be copied from. */
   public record Candidate(String name, Status status, HistoryCopy.Source source) {
+    /**
+     * Whether this replica has the history that the gap lacks: it has no gap itself, and its log
+     * has reached the gap's {@code sourceTime}. After an install, that is the time of the installed
+     * state. After a split or merge, it is the time of the giver's log when it gave the rows.
+     */
     boolean canClose(Gap gap) {
       return !status.hasGap && !gap.sourceTime().isAfter(status.applied);
     }
@@ -131,6 +137,8 @@ public final class HistoryFetch {
    */
   public boolean run(SortedMap<Integer, HistoryLog> logs) {
     long end = ticker.nanos() + TURN.toNanos();
+    // Forget an attempt if its replica has left this node, or if its gap is no longer the one to
+    // close next. A history can have several gaps: `gaps()` lists them, and `gap()` is the first.
     attempts
         .entrySet()
         .removeIf(each ->
@@ -186,8 +194,9 @@ public final class HistoryFetch {
   }
 
   /**
-   * Starts a copy from the suitable source with the most history. Returns null if there is none
-   * yet, or if it has abandoned the gap.
+   * Starts a copy from the giver on this node if that can close the gap, and else from the suitable
+   * replica on another node that has the most history. Returns null if there is no source yet, or
+   * if it has abandoned the gap.
    */
   private @Nullable HistoryCopy begin(
       int partition, HistoryLog log, Attempt attempt, Map<Integer, HistoryLog> logs) {
@@ -201,7 +210,8 @@ public final class HistoryFetch {
     Optional<Candidate> giver = findGiver(gap, logs);
     if (giver.filter(it -> it.status.hasGap).isPresent()) {
       // Wait for the giver to close its own gap, because other nodes may have less history. The
-      // giver never waits for this replica in turn.
+      // giver never waits for this replica in turn: only those of its gaps count here that it had
+      // when it gave the rows, so each wait is for an earlier gap.
       attempt.waitingSinceNanos = ticker.nanos();
       return null;
     }
@@ -212,6 +222,7 @@ public final class HistoryFetch {
             .filter(it -> it.canClose(gap))
             .max(Comparator.comparingLong(it -> it.status.bytes));
     if (best.isEmpty()) {
+      // A replica with a gap of its own may become a source, provided that its node is copying.
       if (candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
         attempt.waitingSinceNanos = ticker.nanos();
       }
@@ -233,6 +244,10 @@ public final class HistoryFetch {
   /**
    * Asks for the partition's replicas on other nodes. It leaves out those that have yet to apply
    * the split or merge: they lack the history, but report no gap.
+   *
+   * <p>{@code gap.upTo()} is the time of this partition's log at which it took the rows, so a
+   * replica that is past this time has certainly taken them too. The test in {@code canClose} is
+   * not enough for these replicas, because its {@code sourceTime} is a time of the giver's log.
    */
   private List<Candidate> ask(int partition, Gap gap) {
     return otherNodes.apply(partition).stream()

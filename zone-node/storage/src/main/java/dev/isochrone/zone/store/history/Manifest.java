@@ -51,6 +51,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
   /** Encodes the manifest; with the part about shared files only if {@code canShare}. */
   Bytes encode(boolean canShare) {
     return FORMAT.encode(out -> {
+      // The index is stored plus one, so that the position before the first entry is not negative.
       out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
       tables.forEach((id, series) -> {
         out.u32(id).hlc(series.floor()).hlc(series.disorderedUpTo());
@@ -138,6 +139,9 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
   /**
    * Reads the manifest, and deletes all files that it does not list. Never fails: history that is
    * missing, unreadable or older than the store begins anew.
+   *
+   * <p>A manifest that is behind the store is useless, because the store will not apply the entries
+   * in between again, so history would lack the versions that they have replaced.
    */
   static Manifest recover(HistoryConfig config, PartitionMetadata store) {
     HistoryFiles files = config.files();

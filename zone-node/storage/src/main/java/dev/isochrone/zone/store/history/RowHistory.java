@@ -47,10 +47,15 @@ import java.util.stream.Stream;
  * has moved.
  *
  * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
- * If that is not the newest version, the read needs an entry that covers the time, and the time
- * must not be before the table's {@link #floor}. Entries are in blocks within segment files, and a
- * read opens only the blocks whose {@link Span} and index fit. A multi-master row is what this
- * region's copy had at that time.
+ * A version's {@code time()} equals the time of its stamp, {@code stampedAt()}, except that a
+ * two-phase commit gives its versions the earlier commit time. If the answer is not the newest
+ * version, the read needs an entry that covers the time, and the time must not be before the
+ * table's {@link #floor}. A multi-master row is what this region's copy had at that time.
+ *
+ * <p>Entries are in blocks within segment files, and a read opens only the blocks whose {@link
+ * Span} and index fit. A span reaches from the earliest time of a version whose arrival has caused
+ * one of the entries to the latest stamp in any of them. The newest entries are still
+ * <b>buffered</b> in memory.
  *
  * <p>After a failover, history can have <b>late</b> versions: writes of the failed region that the
  * failover's cut has taken back. A read that would show such a version as of a time after the cut's
@@ -137,6 +142,8 @@ public final class RowHistory {
       return refuse(key.tableId(), at, view.floor());
     }
     NavigableSet<OldVersion> later = new TreeSet<>(OldVersion.BY_STEP);
+    // A block is worth reading if it has changes after the time, and does not begin after the first
+    // such change that was found so far. Blocks are tested lazily, so the test sees `later` grow.
     Predicate<Span> canPrecede =
         span ->
             span.endsAfter(at)
@@ -172,7 +179,9 @@ public final class RowHistory {
     /** Like {@link #asOf}, for a row whose newest version is after the time. */
     public Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest) {
       // The block need not be sorted by key. If it is not, this search at worst misses. A hit is
-      // used only if the newest version replaced it, and no special case applies.
+      // used only if it covers the time and the newest version replaced it directly. The full
+      // search handles the special cases: the newest version is an erasure, versions of a lost
+      // region may be missing, or the old version is late.
       int index = Collections.binarySearch(Lists.transform(block, OldVersion::key), key);
       OldVersion near = index < 0 ? null : block.get(index);
       return (near != null
@@ -218,7 +227,9 @@ public final class RowHistory {
     Optional<OldVersion> found =
         isDisordered
             ? Stream.concat(buffered, written.apply(later)).max(OldVersion.BY_VERSION)
-            // Any match is the answer. Most rows changed either only once, or soon after the time.
+            // In order, only one entry covers the time, so any match is the answer. Most rows
+            // changed either only once, or soon after the time. So try the blocks from the time of
+            // the newest version first, and then all later blocks, oldest first.
             : buffered
                 .findAny()
                 .or(() -> written.apply(span -> span.contains(newest.stampedAt())).findFirst())
@@ -234,6 +245,7 @@ public final class RowHistory {
       return Outcome.refused(LATE);
     }
     Erasures erasures = new Erasures(segments, view);
+    // Without an entry that covers the time, the row is known only from its newest version on.
     return found.isPresent()
         ? Outcome.done(found.get().row().filter(row -> !erasures.hides(key, row)))
         : gone(key.tableId(), newest.time());
@@ -257,6 +269,14 @@ public final class RowHistory {
 
   /**
    * Whether a feed would show a late version that no later change corrects by the end of its cut.
+   *
+   * <p>It is false unless a cut has taken the version back and has ended. The method then reads the
+   * row as of the cut's end. The late version counts as corrected if that read finds a version that
+   * is not earlier than it: by that version's time if the entry is overtaken, and else by its
+   * stamp. If the read is refused or finds no version, the late one counts as uncorrected.
+   *
+   * @param arrival the entry from which the feed makes a change
+   * @param row the version that the change would show as the new row
    */
   boolean isLate(OldVersion arrival, StoredRow row) {
     StoredKey key = arrival.key();
@@ -274,6 +294,11 @@ public final class RowHistory {
             .isEmpty();
   }
 
+  /**
+   * When the cut that takes the version {@code row} back has ended. Empty if there is no such cut,
+   * or if it is still open. A cut takes a version back only if the row has got a new home in that
+   * failover or later, which the home epoch of the greater version {@code newest} shows.
+   */
   private Optional<HlcTimestamp> endOfCut(StoredKey key, StoredRow row, StoredRow newest) {
     return log.windows()
         .findCut(key.tableId(), row.version(), row.time(), newest.version())
@@ -282,9 +307,13 @@ public final class RowHistory {
 
   /**
    * Whether this replica may lack a version that was current at this time, between the entry's two
-   * versions. That is possible if a lost region wrote the greater one, and the time is beyond what
-   * had arrived from that region. The other regions have then passed on only the last version of
-   * each row.
+   * versions. That is possible if the region that wrote the greater one was declared lost and has
+   * been removed, and the time is beyond what had arrived from that region. The other regions have
+   * then passed on only the last version of each row.
+   *
+   * <p>There is one cursor for each partition of the lost region, and the time is beyond what had
+   * arrived if it is after the resolved timestamp of any of them. A partition that has merged into
+   * another one does not count.
    */
   private boolean maySkipVersions(OldVersion entry, HlcTimestamp at) {
     PartitionMetadata.Parts parts = log.applied().parts();
@@ -359,7 +388,10 @@ public final class RowHistory {
         };
     HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
     Series series = view.series();
-    // Unless versions are out of order, a greater one has no earlier time.
+    // Blocks are read newest first. Once the page is full, a block matters only if it can have a
+    // version greater than the page's least one. Unless versions are out of order, a greater one
+    // has no earlier time. So a block is skipped if the least version's time is after both the
+    // block's end and the period in which versions were out of order.
     Predicate<Span> canAdd =
         span ->
             page.size() < max
@@ -431,7 +463,14 @@ public final class RowHistory {
 
   /**
    * The version that precedes the one whose arrival has caused this entry, in whichever order the
-   * versions have arrived.
+   * versions have arrived. It is the greatest lesser version from two sources:
+   *
+   * <ul>
+   * <li>The version that was the newest one here. If the entry is not overtaken, that is its own
+   * old row. Otherwise it is the old row of the entry that leads from a lesser version to a greater
+   * one, and so steps over the version that has arrived.
+   * <li>The lesser versions that were overtaken themselves, and so never were the newest.
+   * </ul>
    */
   Optional<StoredRow> findBefore(OldVersion arrival) {
     Version version = arrival.arrived();
@@ -525,8 +564,9 @@ public final class RowHistory {
   }
 
   /**
-   * Refuses a read before the floor: for now if a copy of history can lower the floor or has just
-   * done so, and otherwise for good.
+   * Refuses a read before the floor. The refusal is {@code COPYING}, after which the caller tries
+   * again, if the time is in a gap that a copy of history may still close, or if such a copy has
+   * lowered the floor since the caller has read it. Otherwise it is {@code HISTORY_GONE}.
    */
   private <T> Outcome<T> refuse(int tableId, HlcTimestamp at, HlcTimestamp floor) {
     return log.isInGap(tableId, at) || !log.floor(tableId).isAfter(at)

@@ -30,9 +30,10 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
   private static final int STRETCH_MIN = 16;
 
   /**
-   * A longer stretch is noted in parts. {@code DeadRanges} must cut the keys that were written
-   * since the snapshot out of a note, and ignores a note that comes so late that it has forgotten
-   * them.
+   * A longer stretch is noted in parts, so that each note comes soon. A note describes this
+   * reader's snapshot, so {@code DeadRanges} must cut out the keys that were written since. It
+   * remembers only the latest writes, and ignores a note if it has forgotten some that came after
+   * the snapshot.
    */
   static final int STRETCH_MAX = 1_024;
 
@@ -108,12 +109,18 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
     /** The row before the stretch; null if the stretch begins with the gap. */
     private @Nullable KeyedRow previous;
 
+    /**
+     * Whether the stretch begins right after a dead range, or after a part of a long stretch that
+     * was just noted. It is then noted even without a tombstone, so that the dead range grows up to
+     * the next live row.
+     */
     private boolean followsDeadRange;
     private Tombstones tombstones = Tombstones.NONE;
     /** The number of tombstones in the stretch, and their span from the first to the last. */
     private DeadRange.Weight weight = DeadRange.Weight.NONE;
 
     private Gap(StoredKeyRange rest, boolean followsDeadRange) {
+      // Where a seek costs more than it saves, nothing is skipped, and the gap is the whole rest.
       this.end =
           snapshot.canSeek(range) ? dead.first(rest, direction, snapshot.entryNumber(), at) : null;
       this.keys = end == null ? rest : before(rest, end.keys());
@@ -157,11 +164,15 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
      * next one.
      */
     void endStretchAtLastTombstone() {
+      // weight.span() reaches from the first tombstone to the last. So the argument is the gap up
+      // to and including the last tombstone.
       endStretch(before(keys, after(keys, weight.span())), /* precedesDeadRange= */ false);
     }
 
     /**
      * Ends the stretch, and notes it as a dead range if it is long enough or next to another one.
+     * The noted range has all keys between the row before the stretch and the end of {@code read},
+     * not only those from the first tombstone to the last.
      *
      * @param read the part of the gap that was read; the stretch ends with it
      */

@@ -120,8 +120,9 @@ record MapStore<K extends Comparable<K>, V>(
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
     boolean hasResolved = cursor.frontier().isAfter(cursor.resolved());
     boolean hasUnverified = hasResolved || !cursor.isVerified();
-    // The remaining fields are optional, and known by their order. So each is also written if a
-    // later one is.
+    // The remaining fields are optional, and known by their order: the freezes, unverifiedAfter,
+    // and resolved. So each is also written if a later one is. A missing field has its default: no
+    // freezes, verified, and resolved equal to the frontier.
     if (cursor.heardFreeze() > 0 || hasUnverified) { // Version 0.1.0 can't read these.
       cursor.freezes().awaited().write(out.u32(cursor.heardFreeze()));
       cursor.freezes().received().write(out);

@@ -75,6 +75,7 @@ final class OutboxBlocks {
         deleted.add(change.key());
       }
     }
+    // A batch that empties the outbox does so first, and leaves nothing to delete.
     if (!deleted.isEmpty() && !batch.emptied().contains(ColumnFamily.OUTBOX)) {
       try (KvSnapshot stored = records.snapshot()) {
         delete(deleted, stored.from(ColumnFamily.OUTBOX, deleted.get(0)), changes);
@@ -84,6 +85,14 @@ final class OutboxBlocks {
     return new KvBatch(batch.emptied(), List.of(), batch.dropped()).with(changes);
   }
 
+  /**
+   * Adds the changes that delete entries. It deletes each record that has one of them, and puts the
+   * remaining entries of a block back as single records.
+   *
+   * @param ascending the keys of the entries; at least one
+   * @param records the stored records from the first of these keys on. A block's key follows those
+   * of all its entries, so this includes the block that has the first key
+   */
   private static void delete(
       List<Bytes> ascending, Iterator<KvEntry> records, List<KvChange> changes) {
     for (boolean hasMore = true; hasMore && records.hasNext(); ) {
@@ -115,14 +124,16 @@ final class OutboxBlocks {
         Collections.binarySearch(
             ascending, OutboxCodec.key(sequenceOf(record.key()) - sizeOf(record) + 1));
     // A block's key has a further byte, so the search never finds it, and gives its insertion
-    // point.
+    // point: the index after the last key that is in the block or before it. `first` leads to the
+    // index of the first key that is in the block or after it.
     int end = -Collections.binarySearch(ascending, record.key()) - 1;
     return end - (first < 0 ? -first - 1 : first);
   }
 
   /**
    * Divides the entries into groups with consecutive sequences and about {@code BYTES_MAX} at most,
-   * and adds each group as a block or as single records.
+   * and adds each group as a block or as single records. A group reaches from {@code from} to just
+   * before {@code to}. Without {@code mayPack}, each group has one entry.
    */
   private static void put(List<KvEntry> ascending, boolean mayPack, List<KvChange> changes) {
     for (int from = 0, to = 1; from < ascending.size(); from = to++) {

@@ -147,6 +147,7 @@ final class RunEngine implements FileEngine {
     // the rows go to Xodus. A cleared table proves that the cluster's format level allows runs,
     // even if this node does not know that yet.
     if (!commits.list().equals(RunList.NONE) || !clearedTables.isEmpty()) {
+      // Some merges must precede the next flush. They are needless if the batch replaces all rows.
       while (!empties && maintenance.mergeOverdue(step)) {}
       RunList list = empties ? RunList.EMPTY : SharedRuns.hide(commits.list(), batch.dropped());
       add(list, batch, rows, clearedTables, step);
@@ -200,6 +201,11 @@ final class RunEngine implements FileEngine {
     files.requireIntact();
   }
 
+  /**
+   * Writes the rows and conflict records as new runs on top of a list, and commits the resulting
+   * list together with the batch's other changes. Changes of the cleared tables are left out, and
+   * their stored entries are removed.
+   */
   private void add(
       RunList list,
       KvBatch batch,
@@ -219,7 +225,8 @@ final class RunEngine implements FileEngine {
             ? rows
             : Iterables.filter(rows, row -> !clearedTables.contains(row.key().tableId()));
     Set<Integer> withoutTuples = new HashSet<>(list.withoutTuples());
-    // An index goes without tuple entries only if that is so from its first row on.
+    // An index goes without tuple entries only if that is so from its first row on. So a table
+    // joins the set only while it has no rows, which only a complete list can tell.
     IntPredicate needsTuples =
         table -> {
           if (!withoutTuples.contains(table)

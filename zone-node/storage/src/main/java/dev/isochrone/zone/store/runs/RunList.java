@@ -185,6 +185,8 @@ record RunList(
         out.bytes(stack.from()).varint(stack.runs().size());
         stack.runs().forEach(run -> run.description().write(out));
       }
+      // The remaining fields are optional, and known by their order: the cleared tables, the key of
+      // a conversion, and the tables without tuple entries. Each is also written if a later one is.
       if (!cleared.isEmpty() || unconverted.isPresent() || !withoutTuples.isEmpty()) {
         out.varint(cleared.size());
         cleared.forEach(out::u32);

@@ -61,6 +61,10 @@ public final class ActiveExports {
       this.lowest = lowest;
     }
 
+    /**
+     * Whether the round no longer needs its entries: no state is open, and the time since the last
+     * one was closed exceeds the round's duration plus the grace period.
+     */
     boolean isExpired(long now) {
       return reading == 0 && now - endNanos > endNanos - beginNanos + GRACE_NANOS;
     }
@@ -106,7 +110,8 @@ public final class ActiveExports {
     long now = ticker.nanos();
     rounds.removeIf(round -> round.isExpired(now));
     Round round = rounds.isEmpty() ? null : rounds.get(rounds.size() - 1);
-    // A round reads each partition once, so a second export of a partition begins a new round.
+    // Requests don't say which replica they are for. But a round reads each partition once, so a
+    // second export of a partition begins a new round.
     if (round == null || round.partitions.contains(partition)) {
       round = new Round(now, state.position());
       rounds.add(round);
@@ -138,12 +143,17 @@ public final class ActiveExports {
     }
   }
 
+  /**
+   * Takes the kept state of a partition for another send; empty if there is none, or it is being
+   * sent.
+   */
   private synchronized Optional<Kept> resume(Object partition) {
     Optional<Kept> last = Optional.ofNullable(kept.get(partition)).filter(it -> !it.isSending);
     last.ifPresent(it -> it.isSending = true);
     return last;
   }
 
+  /** Keeps a new state, which begins as being sent, in place of the partition's previous one. */
   private synchronized Kept keep(Object partition, StateExport state) {
     release(partition);
     Kept next = new Kept(state, open(partition, state));
