@@ -6,7 +6,7 @@ package dev.isochrone.consensus.ratis;
  * applies entries and loss on any other thread, so one can overtake the other.
  *
  * <p>A term normally passes through {@code onElected}, {@code tryAnnounce} when Ratis is ready,
- * {@code startServing} after the state machine was told, {@code onLost}, and {@code takeLostTerm}.
+ * {@code startServing} just before the state machine is told, {@code onLost}, and {@code takeLostTerm}.
  * But {@code onLost} can come at any point after the first.
  *
  * <p>Thread-safe. {@link #tryAnnounce} and {@link #takeLostTerm} must be called under the lock of
@@ -37,7 +37,7 @@ final class LeadershipTracker {
     return due;
   }
 
-  /** Starts serving, unless the leadership was lost while the state machine was notified. */
+  /** Starts serving, unless the leadership was lost since {@code tryAnnounce}. */
   synchronized boolean startServing(long term) {
     serving = term > lostUpTo && term == announcedTerm;
     return serving;
