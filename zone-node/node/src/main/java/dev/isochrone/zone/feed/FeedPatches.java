@@ -15,18 +15,27 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Makes a patch appear in a feed at one moment, as it does for readers. A staged commit can take
- * minutes to write its patch, and the stored versions have the times of their log entries. The
- * patch's <b>span</b> lasts from its start to its <b>publication</b>, when the commit takes effect.
- * In between, the patch is first written and then <b>sealed</b>: it is complete, and waits for the
- * publication. The feed returns all changes of the patch after the publication, and with that time.
- * Pure.
+ * Makes a patch appear in a feed at one moment, as it does for readers. A <b>patch</b> is the set
+ * of versions that a staged commit, such as a large migration, writes into a table. Pure.
+ *
+ * <p>For example, a migration writes its patch from 10:00 to 10:05. It then <b>seals</b> the table,
+ * which makes readers wait, and takes effect at 10:06, its <b>publication</b>. The period from
+ * 10:00 to 10:06 is the patch's <b>span</b>. A version that the migration writes at 10:02 has two
+ * times. Its <b>stored time</b> is 10:02, the time of its log entry. Its <b>shown time</b> is
+ * 10:06, because no reader sees it earlier. {@link Visibility} knows the table's spans, and
+ * translates between the two times. A feed finds changes by their stored times, but must return
+ * them with their shown times.
  *
  * <p>A consumer sends a <b>token</b> with each request for a page. The token has the feed's start
- * ({@code since}), the time with which the last change appeared ({@code lastChange}), and how far
- * the consumer has read each region's changes ({@code positions}). The positions keep the stored
- * times. A page that ends within a patch is not <b>resolved</b>: the consumer has only a part of
- * that commit.
+ * ({@code since}), the time of the latest change that the consumer has got ({@code lastChange}),
+ * and how far the consumer has read each region's changes ({@code positions}). The positions are in
+ * stored time. A page that ends within a patch is not <b>resolved</b>: the consumer has only a part
+ * of that commit.
+ *
+ * <h2>Closed tables</h2>
+ *
+ * <p>A table is <b>closed</b> if no other transaction may write it during the span. All changes in
+ * the span then belong to the patch, and the feed only has to hold them back:
  *
  * <pre>
  *   the patch is   the feed of a closed table
@@ -35,18 +44,33 @@ import java.util.stream.Stream;
  *   published      returns the changes, in pages that are not resolved
  * </pre>
  *
- * <p>If the table stays open, other changes lie among those of the patch, so the feed reads the
- * span twice. The first <b>pass</b> leaves the patch out, and ends just before the publication. The
- * second pass returns only the patch. The token has no flag for that: it is in the second pass
- * while its last change has the time of the publication, and one of its positions is earlier.
+ * <h2>Open tables</h2>
+ *
+ * <p>A table is <b>open</b> if other transactions may write its other rows during the span
+ * ({@code Span.wasOpen}). If one of them writes a row at 10:03, the consumer must get that change
+ * before the whole patch, although the store has it in the middle of the patch. So the feed reads
+ * the span twice, in two <b>passes</b>:
+ *
+ * <pre>
+ *   pass    returns                                  ends
+ *   first   the changes of other transactions        one tick before the publication
+ *   second  the patch, and any other change at the   at the publication
+ *           exact time of the publication
+ * </pre>
+ *
+ * <p>The token has no flag for the pass. It is in the second pass while its {@code lastChange} is
+ * the time of the publication, and one of its positions is still before the end of that time.
  */
 record FeedPatches(Visibility visibility) {
 
   /**
-   * Moves a token that begins within the span of a closed table back to the span's start. Such a
-   * feed must get the whole patch, because a snapshot of that moment has none of it. The method
-   * opens the feed; {@code span.wasOpen()} instead says that the table took other writes during the
-   * span.
+   * Returns the token with which to read the feed. The name means "open the feed", and has nothing
+   * to do with open tables: this method changes a token only for a closed table.
+   *
+   * <p>A consumer may take a snapshot at 10:03, within a span, and start its feed there. The
+   * snapshot has nothing of the patch, so the feed must return all of it, including the versions
+   * stored before 10:03. So this method moves such a token back to the start of the span. In an
+   * open table, the second pass goes back there anyway.
    */
   FeedToken open(FeedToken token) {
     return visibility
@@ -66,17 +90,18 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * The last stored time that the feed may show. Later changes of a closed table belong to a patch
-   * that is not published yet. MAX if the table is not closed for a patch.
+   * The last stored time whose changes the feed may return. While a patch is being written into a
+   * closed table, that is the start of the patch, because all later changes must wait for the
+   * publication. Otherwise it is MAX.
    */
   HlcTimestamp lastShown() {
     return visibility.storedAt(HlcTimestamp.MAX).at();
   }
 
   /**
-   * The position at which the token's pass over the span of an open table ends; {@code
-   * FeedPosition.END} if no such span lies ahead. The first pass ends one tick before the
-   * publication ({@code span.to()}), and the second pass at the publication.
+   * The position at which the token's present pass ends, and beyond which no page may go. The first
+   * pass ends one tick before the publication ({@code span.to()}), and the second pass at the
+   * publication. Returns {@code FeedPosition.END} if no span of an open table lies ahead.
    */
   FeedPosition endOfPass(FeedToken token) {
     return nextOpenSpan(token)
@@ -85,21 +110,30 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * The time after which versions count for this token. In the second pass, that is the start of
-   * the span, even if the feed began later.
+   * The stored time after which the feed searches for changes. That is usually the feed's start. In
+   * the second pass it is the start of the span, so that a feed which began within the span still
+   * gets the whole patch.
    */
   HlcTimestamp since(FeedToken token) {
     return patchInPass(token).map(Span::from).orElse(token.since());
   }
 
   /**
-   * Tests whether a change belongs to the token's pass. The second pass has the changes of the
-   * patch, and also those at the exact time of the publication, where the first pass has stopped.
-   * Outside of a second pass, all other changes pass the test.
+   * Returns a filter that keeps the changes which the token's present pass returns. In a second
+   * pass, the filter keeps the changes of the patch. It also keeps other changes at the exact time
+   * of the publication, because the first pass has stopped one tick earlier. At all other times,
+   * the filter keeps every change that is not part of a patch.
    *
-   * <p>A change counts as part of the patch if its old or its new version does, because an heir may
-   * undo a patch, and apply it again. A version is part of the patch if a read as of the change's
-   * time would hide it ({@code hidesPatch}).
+   * <p>{@code isOfPatch} says whether a change is part of the patch of an open table. A version
+   * belongs to that patch if the patch wrote its content, and a read at the time of the change
+   * would still hide it ({@code hidesPatch}). A change belongs to the patch if its new or its old
+   * version does. For a closed table, {@code isOfPatch} is always false, so the filter drops
+   * nothing.
+   *
+   * <p>The old version matters after a failover within the span. The heir, the region that inherits
+   * the rows, may undo a write of the patch, and apply it again later. The undoing change has
+   * ordinary content as its new version, but the patch's content as its old version. In the first
+   * pass, that change would show the consumer a row of the patch before the publication.
    */
   Predicate<StoredChange> inPass(FeedToken token) {
     Optional<Span> patch = patchInPass(token);
@@ -114,7 +148,10 @@ record FeedPatches(Visibility visibility) {
     };
   }
 
-  /** The time with which a change of the token's pass appears. */
+  /**
+   * The shown time of a change that {@link #inPass} has kept. That is the time of the publication
+   * for a change of a patch, and the stored time for any other change.
+   */
   HlcTimestamp timeOf(FeedToken token, StoredChange change) {
     StoredRow row = change.after();
     return patchInPass(token)
@@ -123,18 +160,26 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * Corrects the token after a page. There are three cases:
+   * Returns the token that the consumer gets with a page. It corrects {@code next}, which was
+   * computed without regard to patches. There are three cases:
+   *
    * <ul>
-   * <li>No span of an open table lies ahead, or the page has not reached the end of the pass. The
-   * positions are held at {@code lastShown}, so that they don't skip the changes of a patch that is
-   * not published yet. They never go back before the feed's start.
-   * <li>The first pass has ended. The positions go back to the start of the span, and the last
-   * change becomes the time of the publication. Together these mark the second pass.
-   * <li>The second pass has ended. Positions before the publication move up to it, which removes
-   * that mark.
+   * <li>The page ends no pass: it has stopped before the end of its pass, or no span of an open
+   * table lies ahead. The positions usually stay as they are in {@code next}. But while a patch is
+   * being written into a closed table, the page's time moves past changes that the feed holds back.
+   * Positions that moved along would skip these changes for good. So the positions are limited to
+   * {@link #lastShown}, or to the feed's start if that is later.
+   * <li>The page ends the first pass, so the feed must now read the span again for the patch. All
+   * positions go back to the start of the span, and {@code lastChange} becomes the time of the
+   * publication. Together, these two values put the token in the second pass.
+   * <li>The page ends the second pass, so the consumer has the whole patch. Each position that is
+   * still before the end of the publication's time moves up to there, which takes the token out of
+   * the second pass.
    * </ul>
    *
-   * @param next follows {@code token} after a page that has passed the time {@code upTo}
+   * @param token the token with which the consumer has asked for the page
+   * @param next the same token with the positions that the page has reached
+   * @param upTo the stored time up to which the page has read
    */
   FeedToken advance(FeedToken token, FeedToken next, HlcTimestamp upTo) {
     Span span = nextOpenSpan(token).orElse(null);
@@ -150,10 +195,10 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * Corrects the time of a page that ends in the middle of a patch. The consumer has only a part of
-   * the patch, so the page is not resolved, and its time is just before the publication. That is
-   * the case if a page of the second pass ends before the publication, or if a page ends within the
-   * span of a closed table.
+   * Corrects the time of a page that ends in the middle of a patch, and returns any other page as
+   * it is. Such a page belongs to a second pass and ends before the publication, or it ends within
+   * the span of a closed table. The consumer then has only a part of the patch. So the page is
+   * marked as not resolved, and gets the time one tick before the publication.
    */
   FeedPage date(FeedToken token, FeedPage page) {
     return patchInPass(token)
@@ -170,10 +215,10 @@ record FeedPatches(Visibility visibility) {
   }
 
   /**
-   * The span of the first published patch of an open table whose second pass the token has not
-   * finished. A patch that was published by the feed's start is not part of the feed. Of the
-   * others, a patch is still to come if it was published after the consumer's last change, or if
-   * the token is in its second pass.
+   * The span that the token must next read in two passes, or is reading now. Only published patches
+   * of an open table count, and only if they were published after the feed's start. Of these, the
+   * method returns the first that the consumer has not got in full: it was published after the
+   * token's {@code lastChange}, or the token is in its second pass.
    */
   private Optional<Span> nextOpenSpan(FeedToken token) {
     return visibility.table().load().patches().stream()
@@ -182,14 +227,20 @@ record FeedPatches(Visibility visibility) {
         .findFirst();
   }
 
-  /** The span whose second pass the token is in, if any. */
+  /**
+   * The span of the patch that the feed is returning now, in a second pass. Empty if the token is
+   * in a first pass, or in no pass.
+   */
   private Optional<Span> patchInPass(FeedToken token) {
     return nextOpenSpan(token).filter(span -> isInPatch(token, span));
   }
 
   /**
-   * Whether the token is in the second pass over this span: its last change has the time of the
-   * publication, but at least one of its positions is still before the end of that time.
+   * Whether the token is in the second pass over this span, the pass that returns the patch. A
+   * token in the first pass does not count, although its positions can lie within the span too. The
+   * test recognizes the two values that {@link #advance} sets after the first pass:
+   * {@code lastChange} is the time of the publication, but a position is still before the end of
+   * that time.
    */
   private static boolean isInPatch(FeedToken token, Span span) {
     return token.lastChange().equals(span.to())

@@ -26,15 +26,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request to the leader of a partition, or to the coordinator of a transaction.
+ * A request between the nodes that run a transaction. Most calls go from the transaction's
+ * <b>coordinator</b>, the node of the client's connection, to the leader of a partition. The
+ * overview of {@link dev.isochrone.zone.transaction} shows how they work together. The comments
+ * here use these words:
  *
- * <p>The comments use these words. A <b>fragment</b> is a part of a query's plan that runs at the
- * partitions, and a <b>piece</b> is a range of rows in one partition that it has yet to read. In a
- * two-phase commit, the <b>primary</b> is the participant that keeps the <b>verdict</b>, the record
- * that the transaction has committed. A commit over regions also has a <b>deputy</b>, a participant
- * in another region that keeps the verdict too, and leaves each region's writes with its standby as
- * an <b>intent</b>. A call that "needs" a name in capitals may be sent only once that format
- * feature is on.
+ * <ul>
+ * <li>A <b>fragment</b> is a part of a query's plan that runs at the partitions. A <b>piece</b> is
+ * a range of rows in one partition that the fragment has yet to read.
+ * <li>A <b>participant</b> is a partition whose rows a commit writes or validates. In a two-phase
+ * commit, one participant is the <b>primary</b>. It keeps the <b>verdict</b>, the record that the
+ * transaction has committed. A commit over regions also has a <b>deputy</b>, a participant in
+ * another region that keeps the verdict too.
+ * <li>When a region is failed over, other regions inherit its rows. They are its <b>heirs</b>, and
+ * a <b>standby</b> is a default heir. Regions replicate asynchronously, so a failover can revert
+ * the failed region's latest writes.
+ * <li>The directory's <b>home version</b> rises when rows get another home region, and also with
+ * loads and DDL. Once a log has <b>frozen</b> a home version, it refuses a prepare that was routed
+ * by an older version.
+ * </ul>
+ *
+ * <p>A call that "needs" a name in capitals may be sent only once that format feature is on.
  */
 public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
@@ -50,30 +62,32 @@ public sealed interface Call {
   }
 
   /**
-   * The moment to read at. A transaction must see the writes that were acknowledged before it
-   * began, and these can have later times than its moment. So the leader may read at a later
-   * moment, and says so.
+   * The moment to read at. A transaction must see all writes that were acknowledged before it
+   * began, but such a write can have a later time than the moment that the coordinator has chosen.
+   * The leader then reads at a later moment, and names that moment in its reply.
    */
   record Moment(HlcTimestamp at, Covers covers) {
     /** Which acknowledged writes from before the transaction the moment is known to cover. */
     public enum Covers {
       /**
-       * None. The leader must confirm that it leads, and raise the moment to its log's last write.
+       * The moment may miss any of these writes, as in a transaction's first read. The leader must
+       * confirm that it still leads, and raise the moment to its log's last write.
        */
       NOTHING,
       /**
-       * Like {@code NOTHING}, but the leader's lease suffices. It needs {@code LEASED_SNAPSHOTS}.
+       * Like {@code NOTHING}, but the leader may rely on its lease instead of asking a majority. It
+       * needs {@code LEASED_SNAPSHOTS}.
        */
       NOTHING_LEASED,
       /**
-       * Those of this partition. Slots that the partition has got since, by a split or a merge,
-       * bring writes that the moment may not cover. The leader raises the moment if that may have
-       * happened.
+       * The moment covers the writes of this partition. If a split or a merge has since brought the
+       * partition further slots, the moment may miss their writes. The leader then raises the
+       * moment to the arrival of those slots.
        */
       PARTITION,
       /**
-       * Those of the whole region, so splits, merges and new replicas don't raise the moment. It
-       * needs {@code LOCK_MODES}.
+       * The moment covers the writes of the whole region, so splits, merges and new replicas don't
+       * raise it. It needs {@code LOCK_MODES}.
        */
       REGION
     }
@@ -94,8 +108,9 @@ public sealed interface Call {
    * @param homes the version of the rows' homes by which the caller has routed the read. The
    * leader's directory must have the same version, or the read could miss rows that have moved, or
    * see them twice
-   * @param slots for a range by tuple (in the order of primary keys), the slots whose rows belong
-   * to it. For a range in the stored order, all slots
+   * @param slots the slots whose rows count. A range by tuple is in the order of primary keys,
+   * which mixes the rows of all slots, so it must name the slots to read. The keys of any other
+   * range already say that, and this is then always {@code SlotRange.ALL}
    */
   record Range(StoredKeyRange keys, HomesVersion homes, SlotRange slots) {
     public Range {
@@ -111,19 +126,27 @@ public sealed interface Call {
     }
   }
 
-  /** A range, with the digest of the keys and versions that a scan found there. */
+  /**
+   * A range that a transaction has scanned, with a digest (a hash) of the keys and versions that it
+   * found there. A leader later computes the digest again to see whether the range has changed.
+   */
   record RangeRead(Range range, Digest digest) {}
 
-  /** Names a fragment, which nodes keep for its next pages. */
+  /**
+   * Names a fragment. A node keeps a fragment under this id, so that the calls for further pages
+   * need not send it again.
+   */
   record FragmentId(TransactionId transaction, int number) {}
 
   /**
    * What all calls of one fragment share.
    *
-   * @param colocated the ids of the tables in which the fragment looks up rows
-   * @param rowsMax an output may end after so many rows
-   * @param copied empty if the fragment runs at the rows' home. Otherwise the homes whose local
-   * copies it reads, on any replica; the moment {@code MAX} then reads their newest versions
+   * @param colocated the ids of the other tables in which the fragment looks up rows, within the
+   * slots of its pieces
+   * @param rowsMax the caller needs only this many rows, so the node may stop once it has them
+   * @param copied empty if the fragment runs at the rows' home. Otherwise the fragment reads this
+   * region's copies of the rows of these homes, and any replica may run it. The moment {@code MAX}
+   * then reads the newest versions of the copies
    */
   record Job(
       FragmentId id,
@@ -137,8 +160,16 @@ public sealed interface Call {
   }
 
   /**
-   * Runs a fragment over the first rows of some pieces. Answers with {@link Reply.Computed}, or
-   * with {@link Reply.Unknown} if the call lacks a fragment that the node does not have.
+   * Runs a fragment over the first rows of some pieces. Answers with {@link Reply.Computed}, which
+   * has the output and the pieces that are left.
+   *
+   * <p>A node keeps a fragment for a while, so the caller may leave out the fragment's bytes. If
+   * the node needs the bytes after all, it answers {@link Reply.Unknown}, and the caller repeats
+   * the call with them.
+   *
+   * @param fragment the encoded fragment; empty if the caller expects the node to have it
+   * @param needsDigests whether the reply must have digests of the ranges that were read, with
+   * which the commit can validate them
    */
   record Compute(
       Job job,
@@ -148,13 +179,19 @@ public sealed interface Call {
       boolean needsDigests,
       Scope scope)
       implements Call {
-    /** How much the node does. */
+    /** How much the node computes before it answers. */
     public enum Scope {
-      /** One page of its own partition. */
+      /** The node computes one page of output from its own partition. */
       PAGE,
-      /** One page of several pieces of its region at once. */
+      /**
+       * The node runs one round: it gets a page for each of several pieces from the leaders of its
+       * region, and merges these pages.
+       */
       ROUND,
-      /** Rounds until their merged output is large, or seconds have passed. */
+      /**
+       * The node runs rounds until their merged output is large, or seconds have passed. A caller
+       * in another region asks for this.
+       */
       ROUNDS
     }
 
@@ -163,22 +200,27 @@ public sealed interface Call {
     }
   }
 
-  /** Stops the pages of a fragment on the leader's node, and lets it forget the fragment. */
+  /**
+   * Stops a fragment on the leader's node. The node drops the fragment's bytes, and refuses calls
+   * for the fragment that arrive late.
+   */
   record Cancel(FragmentId id) implements Call {}
 
   /**
    * Reads rows without locks. Answers with {@link Reply.Rows}.
    *
-   * @param lastPatch the last patch of these tables that the caller knows. A leader that knows a
-   * later one refuses, because its rows may need newer definitions
+   * @param lastPatch the time of the last patch of these tables that the caller knows. A patch is
+   * the set of versions that a staged commit writes into a table. If the leader knows a later
+   * patch, it refuses, because the patched rows may need table definitions that the caller lacks
    */
   record Get(List<StoredKey> keys, Moment moment, HlcTimestamp lastPatch) implements Call {}
 
   /**
-   * Reads the first rows of a range. Answers with {@link Reply.Rows}. Another direction or size
-   * than the default needs {@code ORDERED_READS}, as does a range by tuple.
+   * Reads the first rows of a range. Answers with {@link Reply.Rows}. The call needs
+   * {@code ORDERED_READS} if it scans backwards, has its own {@code bytesMax}, or reads a range by
+   * tuple.
    *
-   * @param bytesMax the answer ends after the row that reaches this size
+   * @param bytesMax the answer ends with the row that brings it to this size
    */
   record Scan(Range range, int rowsMax, Moment moment, ScanDirection direction, int bytesMax)
       implements Call {
@@ -188,21 +230,33 @@ public sealed interface Call {
   }
 
   /**
-   * Confirms that earlier reads would find the same at a later time. Answers with {@link
-   * Reply.Done}.
+   * Confirms that a transaction's earlier reads would find the same at the later time {@code at},
+   * so that its snapshot can move there. Answers with {@link Reply.Done}, and is refused if a row
+   * or a range has changed.
    *
-   * @param rows checks of the versions that were read
+   * @param rows one check for each row that was read: the row must still have the same version, or,
+   * for a presence check, still exist
    */
   record Recheck(List<Mutation> rows, List<RangeRead> ranges, HlcTimestamp at) implements Call {}
 
   /**
-   * Locks rows in this order, and reads their newest versions. Answers with {@link Reply.Locked},
-   * or with {@link Reply.Waiting} and the holders; the next call keeps the place in the queue.
+   * Locks rows in the order of {@code keys}, and reads their newest versions. Answers with
+   * {@link Reply.Locked}. If another transaction holds a row for longer than {@code patience}, the
+   * answer is {@link Reply.Waiting} with the holders. The caller then repeats the call, and keeps
+   * its place in the row's queue.
    *
-   * @param patience how long to wait for a row before answering; zero skips the locked rows
-   * @param skipsAbsent whether to skip the locked rows, too, if the row to wait for is not known to
-   * exist
-   * @param needsLeader whether the leader must confirm that it still leads
+   * <p>A statement may lock a key before it has read the row. If another transaction is just
+   * inserting that key, the statement has no committed row to wait for. It avoids this wait with
+   * {@code skipsAbsent}.
+   *
+   * @param patience how long the leader waits for a locked row before it answers. With zero, the
+   * leader locks only the free rows, and lists the others as skipped
+   * @param skipsAbsent whether the leader waits only for a row that it knows to exist. If the row
+   * that blocks the call is absent, or only the disk could tell, the leader acts as with zero
+   * patience: it skips all rows of the call that others hold
+   * @param needsLeader whether the leader must confirm that it still leads. The coordinator asks
+   * for that after a change of leaders, because the new leader would not know the former leader's
+   * grant
    */
   record Acquire(
       TransactionId id,
@@ -214,52 +268,81 @@ public sealed interface Call {
       implements Call {}
 
   /**
-   * {@code Acquire} in the mode WRITE, for clusters without {@code LOCK_MODES}. Answers with {@link
-   * Reply.Rows} or {@link Reply.Waiting}.
+   * The older form of {@link Acquire}, for clusters without {@code LOCK_MODES}. It always locks in
+   * the mode WRITE. Answers with {@link Reply.Rows} or {@link Reply.Waiting}.
    */
   record Lock(TransactionId id, List<StoredKey> keys) implements Call {}
 
-  /** Leaves a transaction at most these modes of some rows, and ends its waits for them. */
+  /**
+   * Gives back row locks, or lowers their modes, while the transaction goes on. For example, a
+   * transaction holds row A in the mode SHARE. A statement raises that lock to UPDATE, and then
+   * times out while it waits for row B. The coordinator sends SHARE for A and NONE for B. The
+   * leader lowers the lock on A again, and takes the transaction out of the queue for B.
+   *
+   * @param kept for each row, the mode that the transaction keeps; NONE releases the lock. The call
+   * never raises a lock, and it ends the transaction's waits for all these rows
+   */
   record Weaken(TransactionId id, Map<StoredKey, RowLockMode> kept) implements Call {}
 
   /**
-   * Asks a node for the locks that its transactions hold in some slots. A new leader sends it,
-   * because row locks are only in memory. Answers with {@link Reply.Holdings}.
+   * Asks a coordinator for the row locks that its transactions hold in some slots of a region. Row
+   * locks are only in memory, so a new leader must collect the locks that the former leader has
+   * granted. Answers with a page of them in {@link Reply.Holdings}.
    *
-   * @param after the last lock of the answer before
+   * @param after the last lock of the previous page; empty for the first page
    */
   record Collect(Origin region, List<SlotRange> slots, Optional<Reply.Holding> after)
       implements Call {}
 
-  /** Has a node run a whole query. Only SQL knows the request, and the {@link Reply.Output}. */
+  /**
+   * Asks another node of this region to run a whole query. Answers with {@link Reply.Output}. Only
+   * the SQL layer can read the bytes of the request and of the answer.
+   */
   record Query(Bytes request) implements Call {}
 
   /**
-   * Tells a node that this transaction of another region has locks in its region, so that a new
-   * leader there sends its {@code Collect} to the transaction's node too.
+   * Tells a node that a transaction of another region has row locks in the node's region. If the
+   * node later becomes a leader, it then sends its {@link Collect} to that transaction's
+   * coordinator too.
    */
   record Visit(TransactionId id) implements Call {}
 
   /**
-   * Asks when a table was last written, for the holder of a table lock. The leader first waits for
-   * the prepares that write the table. Answers with a {@link Reply.Rows} without rows, whose {@code
-   * since} is that time. It needs {@code NAMED_LOCKS}.
+   * Asks a leader when its partition last wrote a table. A table lock is only a lease in memory, so
+   * after a fault another transaction may write the table despite the lock. To notice that, the
+   * holder sends this call when it gets the lock, and again before it commits ({@code TableWatch}).
    *
-   * @param hasSkipped whether the lock was granted without the consent of a silent node, which may
-   * still be writing the table. The leader then first learns to refuse that node's writes, and
-   * waits until those in its queue are applied. It also answers with a time no earlier than the
-   * arrival of its slots, as if that had been a write
+   * <p>The leader first waits for the prepared commits that write the table. It answers with a
+   * {@link Reply.Rows} without rows, whose {@code since} is the time of the last write. The call
+   * needs {@code NAMED_LOCKS}.
+   *
+   * <p>A table lock can be granted without the consent of a node that does not answer. That
+   * <b>skipped</b> node does not know of the lock, and its transactions may still write the table.
+   * The leader then does two more things:
+   *
+   * <ul>
+   * <li>It begins to refuse the skipped node's writes to the table, and waits until the writes that
+   * are already in its own queue are applied. So no such write can follow the answer.
+   * <li>It counts the last arrival of slots at its replica, by a restart, split or merge, as a
+   * write. The replica remembers only the writes that it has applied since then, and the skipped
+   * node may have written the table just before.
+   * </ul>
+   *
+   * @param hasSkipped whether the table lock has skipped a node
    */
   record LastWrite(int tableId, boolean hasSkipped) implements Call {}
 
-  /** Gives up the locks of a transaction on the leader's node. */
+  /** Releases all row locks that a transaction has on the leader's node. */
   record Unlock(TransactionId id) implements Call {}
 
   /**
-   * Commits in one phase. Answers with {@link Reply.Done}.
+   * Commits a transaction that has only one participant. A single log entry checks the reads and
+   * writes the rows. Answers with {@link Reply.Done}.
    *
-   * @param isRepeated whether an earlier attempt may have been applied
-   * @param after the write gets a later time. Any other than MIN needs {@code WRITES_AFTER_READS}
+   * @param isRepeated whether an earlier attempt may have been applied. The leader then takes no
+   * row locks, because that attempt may already have released them
+   * @param after the write must get a later time than this, the latest time of the transaction's
+   * reads. A value other than MIN needs {@code WRITES_AFTER_READS}
    */
   record Write(TransactionId id, RowCommand.Write command, boolean isRepeated, HlcTimestamp after)
       implements Call {
@@ -269,32 +352,58 @@ public sealed interface Call {
   }
 
   /**
-   * Commits with one entry in several partitions of a log. Answers with {@link Reply.Done}, or with
-   * {@link Reply.Aborted} if it had no effect, and two phases may succeed. It is never repeated.
+   * Commits a small transaction whose participants all share one Raft log. These partitions have
+   * the same leader, so they need no two phases: the leader checks the conditions in each
+   * partition, and then logs one entry that writes the rows of all of them. The call needs
+   * {@code JOINT_WRITES}.
    *
-   * @param after the write gets a later time
+   * <p>Answers with {@link Reply.Done}, and is refused if a row has changed since the transaction
+   * read it. {@link Reply.Aborted} says that the call had no effect for another reason, and the
+   * coordinator then tries a two-phase commit.
+   *
+   * <p>If the answer is lost, the coordinator never repeats the call. It learns the outcome by
+   * sending {@link JointWrite#probe} in a {@link Write}.
+   *
+   * @param owner the transaction that holds the row locks
+   * @param after the write must get a later time than this, the latest time of the transaction's
+   * reads
    */
   record Joint(TransactionId owner, JointWrite command, HlcTimestamp after) implements Call {}
 
   /**
-   * Writes rows of a staged commit or load, past row locks. Answers with {@link Reply.Done}. After
-   * a refusal, some may be written. It needs {@code STAGED_COMMITS}.
+   * Writes a block of rows for a staged commit or a load, and ignores row locks. Answers with
+   * {@link Reply.Done}. Even after a refusal, some of the rows may be written. The call needs
+   * {@code STAGED_COMMITS}.
    *
-   * @param homes the leader's directory must have the same
+   * @param commit the id of the staged commit or load
+   * @param homes the version of the homes by which the caller has routed the rows. The leader
+   * refuses if its directory has another version
    */
   record Bulk(String commit, HomesVersion homes, RowBlock block) implements Call {}
 
   /**
-   * Prepares a partition's share of a commit, and then confirms that the ranges which the
-   * transaction has read there have not changed. Answers with {@link Reply.Done}.
+   * Runs the first phase of a two-phase commit at one participant. The leader logs the command,
+   * which locks the rows and ranges, and stores the writes without showing them. It then confirms
+   * that the ranges which the transaction has scanned there have not changed. Answers with
+   * {@link Reply.Done}.
    *
-   * @param owner the transaction that holds the locks. The command has another id if the commit may
-   * be repeated
-   * @param unchecked the parent rows of foreign keys that the commit removes, each with the time at
-   * which the transaction searched for its children. A commit that adds a child checks the parent.
-   * The leader refuses if such a check may have come after the search, which then missed that child
-   * @param awaited the leader first waits for this time as for {@link AwaitStandbys}. Any other
-   * than MIN needs {@code SHORT_COMMITS}
+   * <p>After a conflict, a transaction may keep its row locks and try to commit again
+   * ({@code Transaction.tryCommit}). Each such attempt has a new id, so that the partitions can
+   * abort the attempt without ending the transaction. The command then has the id of the attempt,
+   * and {@code owner} has the id of the transaction. Otherwise the two ids are equal.
+   *
+   * <p>{@code unchecked} protects foreign keys. For example, a transaction deletes a customer,
+   * searches for the customer's orders, and finds none. Another commit then inserts an order, which
+   * the deletion would leave without a parent. But that commit has checked that the customer
+   * exists, and replicas note the times of such checks. So the leader refuses the deletion if the
+   * customer may have been checked after the search.
+   *
+   * @param owner the transaction that holds the row locks
+   * @param unchecked the parent rows that the commit removes, each with the time at which the
+   * transaction searched for its children. No other commit may have checked the row since that time
+   * @param awaited before it prepares, the leader waits until its region's standbys have the
+   * versions up to this time, as in {@link AwaitStandbys}. MIN asks for no wait, and any other
+   * value needs {@code SHORT_COMMITS}
    */
   record Prepare(
       TransactionCommand.Prepare command,
@@ -305,56 +414,102 @@ public sealed interface Call {
       implements Call {}
 
   /**
-   * Logs a {@linkplain TransactionCommand.Prepare#hold hold} on a table of which the partition
-   * stores nothing, not even a deletion. A hold keeps all writers from the table until the log
-   * freezes a later home version. Answers with a {@link Reply.Rows} that names the partition's
-   * slots.
+   * Keeps an unused table empty in one partition. The leader logs a
+   * {@linkplain TransactionCommand.Prepare#hold hold}, which keeps all writers from the table until
+   * the log freezes a later home version. The leader refuses if the partition stores a row of the
+   * table, or even a deletion. Answers with a {@link Reply.Rows} that names the partition's slots.
    */
   record Hold(TransactionId id, int tableId, HomesVersion homes) implements Call {}
 
-  /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
+  /**
+   * Logs an <b>intent</b> at a standby: a copy of the writes that a commit over regions makes in
+   * one region. If that region is failed over, the standby can complete the writes from the intent.
+   * Answers with {@link Reply.Done}.
+   */
   record Intend(TransactionCommand.Intent command) implements Call {}
 
   /**
-   * Waits until no failover to the standbys of the leader's region would revert its versions up to
-   * a time.
+   * Waits until the standbys of the leader's region have all versions that the region has written
+   * up to a time. A failover to the standbys can then no longer revert these versions. Answers with
+   * {@link Reply.Done}, and is refused if a standby does not catch up in time.
+   *
+   * <p>Use this call before a step that relies on those versions. For example, a commit waits for
+   * the versions that it has read in another region, so that no failover keeps the commit and
+   * reverts what it has read. Recovery waits for a transaction's writes before it drops the
+   * verdict. {@link AwaitHeirs} is the variant for sequences, and {@link AwaitSurvival} is the
+   * variant for acknowledging a commit.
    */
   record AwaitStandbys(HlcTimestamp upTo) implements Call {}
 
   /**
-   * Logs a later step of a two-phase commit: COMMIT stores the verdict, DECIDE ends a participant's
-   * prepares, FORGET removes the verdict and the intents, and RELEASE removes a promise. Answers
-   * with {@link Reply.Done} if the partition has the transaction's writes, {@link Reply.Aborted} if
-   * it has dropped them, and else with {@link Reply.Unknown}.
+   * Logs one of the five commands that can follow the prepares of a two-phase commit:
    *
-   * <p>It also logs a PROMISE, and then answers as {@link Inquire} does. The primary or the deputy
-   * logs a promise before it asks the global directory to decide a transaction, because its partner
-   * is silent.
+   * <ul>
+   * <li>COMMIT stores the verdict at the primary or the deputy.
+   * <li>DECIDE tells a participant the outcome. The participant writes or drops its prepared rows.
+   * <li>FORGET removes the verdict and the intents, once no participant or heir can need them.
+   * <li>PROMISE stores a promise, as explained below.
+   * <li>RELEASE removes the promise, once the primary has ended the transaction.
+   * </ul>
    *
-   * @param owner its locks on this node end if the transaction commits
+   * <p>If the primary or the deputy stays silent, the other of the two can't decide alone, so
+   * recovery asks the global directory to decide. Before that, the remaining partition logs a
+   * <b>promise</b>. A deputy promises to ignore the transaction's COMMIT from then on, so that a
+   * late COMMIT can't contradict an abort by the directory. At the primary, the promise only
+   * records that the directory may have a decision, which must be removed later.
+   *
+   * <p>COMMIT and DECIDE answer with {@link Reply.Done} if the transaction has committed at this
+   * partition, with {@link Reply.Aborted} if the partition has dropped its writes, and with
+   * {@link Reply.Unknown} if the partition can't tell. PROMISE answers as {@link Inquire} does.
+   * FORGET and RELEASE answer with {@code Done}.
+   *
+   * @param owner the transaction that holds the row locks, if the command has the id of an attempt
+   * (see {@link Prepare}). The leader releases the owner's locks only if the attempt commits,
+   * because the owner may otherwise try again
    */
   record Conclude(TransactionCommand command, Optional<TransactionId> owner) implements Call {
-    /** Ends only the locks under the id of the command. */
+    /** Creates a call that releases only the locks held under the command's own id. */
     public Conclude(TransactionCommand command) {
       this(command, Optional.empty());
     }
   }
 
   /**
-   * Logs the deputy's COMMIT, and then the DECIDE of the other participants in its region. Answers
-   * with {@link Reply.Decided}, or else as {@link Conclude} does. It needs {@code SHORT_COMMITS}.
+   * Logs COMMIT at the deputy, which then sends DECIDE to the other participants in its region.
+   * That saves the coordinator a round trip between regions. Answers with {@link Reply.Decided} if
+   * all these participants have written their rows. Otherwise the deputy answers only for itself,
+   * as in {@link Conclude}. The call needs {@code SHORT_COMMITS}.
    */
   record Delegate(TransactionCommand.Commit command, TransactionId owner) implements Call {}
 
-  /** Draws from the pool of a sequence's counter. Answers with {@link Reply.Drawn}. */
+  /**
+   * Draws values of a SQL sequence from the pool that the leader of the sequence's counter keeps in
+   * memory. Answers with {@link Reply.Drawn}.
+   */
   record Draw(StoredKey counter, ValuePool.Draw draw) implements Call {}
 
-  /** Like {@link AwaitStandbys}, and also for the other possible heirs that are within reach. */
+  /**
+   * Waits as {@link AwaitStandbys} does, and then also for the other regions that could inherit
+   * rows from the leader's region. It leaves out those of them that are away, or are still getting
+   * a copy of all rows.
+   *
+   * <p>Sequences use this call. A failover can lose a counter's latest reservations, and the heir
+   * must then skip all values that may have been handed out. So a counter may run only a bounded
+   * distance ahead of every possible heir.
+   */
   record AwaitHeirs(HlcTimestamp upTo) implements Call {}
 
   /**
-   * Like {@link AwaitStandbys}, for a commit that was routed by this home version. It is refused if
-   * the region has been failed over since. It needs {@code SURVIVAL}.
+   * Waits until no failover would lose a commit that is already applied. The coordinator uses this
+   * call before it acknowledges a write to a table with {@code survive = 'region'}, unless the
+   * standbys have intents for all the writes. The call needs {@code SURVIVAL}.
+   *
+   * <p>{@link AwaitStandbys} would not be enough. The region may have been failed over and have
+   * returned since the commit. Its standbys then confirm any time, although the failover may have
+   * reverted the commit. So after the same wait, the leader refuses if there was such a failover.
+   *
+   * @param upTo the time of the commit's last write
+   * @param homeVersion the home version by which the commit was routed; only later failovers count
    */
   record AwaitSurvival(HlcTimestamp upTo, int homeVersion) implements Call {}
 
@@ -362,19 +517,22 @@ public sealed interface Call {
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}
 
   /**
-   * Asks the primary or the deputy for the verdict. Answers with {@link Reply.Done}, {@link
-   * Reply.Aborted}, or {@link Reply.Waiting} while the transaction is prepared. A partition that
-   * keeps nothing of the transaction answers {@code Aborted}.
+   * Asks the primary or the deputy how a transaction has ended. Answers with {@link Reply.Done} if
+   * the partition has the verdict, and with {@link Reply.Waiting} while the transaction is prepared
+   * there. A partition that keeps nothing of the transaction answers {@link Reply.Aborted}.
    *
-   * @param frozen the log must have frozen this home version, so that no PREPARE can follow the
-   * answer: the log then refuses a delayed one, which an older directory has routed. 0 demands no
-   * freeze
+   * <p>A deputy may keep nothing only because its PREPARE is delayed, and that PREPARE must not
+   * succeed after the answer {@code Aborted}. The caller rules this out with {@code frozen}.
+   *
+   * @param frozen the leader refuses the call until its log has frozen this home version. From then
+   * on, the log refuses a delayed PREPARE that an older directory has routed. 0 demands no freeze
    */
   record Inquire(TransactionId id, int frozen) implements Call {}
 
   /**
-   * Asks the coordinator. Answers with {@link Reply.Waiting} while the transaction is open, and
-   * else with {@link Reply.Unknown}.
+   * Asks a coordinator whether its transaction is still open. Recovery asks before it aborts a
+   * prepare, and the search for deadlocks asks which transactions this one waits for. Answers with
+   * {@link Reply.Waiting} while the transaction is open, and otherwise with {@link Reply.Unknown}.
    */
   record Status(TransactionId id) implements Call {}
 }
