@@ -80,6 +80,9 @@ public enum HistoryCheck {
   public static SenderEvent.OnStream check(
       SenderEvent.Welcomed welcome, Outbox outbox, int batchBytesMax) {
     Inbox.Applied applied = welcome.applied();
+    // False if the partition is not known to have closed the times that the peer names as its
+    // frontiers. Either a new leader has not applied its whole log yet, or the partition runs on
+    // older disks, which the call then records. The link tries again in both cases.
     if (!outbox.verifyFrontier(applied)) {
       return new SenderEvent.Broken(
           welcome.session(), "the peer has a time that this replica has not closed");
@@ -95,6 +98,9 @@ public enum HistoryCheck {
     if (result == SHARED && outbox.mayLackInheritedRows(applied)) {
       return new SenderEvent.Diverged(welcome.session(), applied.cursor(), PEER_LOST_CHANGES);
     }
+    // In doubt, the partition may lack changes that another peer has: it has lost changes, or is
+    // still checking whether it has started from older disks. If this link opened, this peer's
+    // frontier would pass those changes although it has never got them.
     if (result == SHARED && outbox.isInDoubt()) {
       return new SenderEvent.Broken(
           welcome.session(), "the partition has just started, and waits for its other links");

@@ -146,6 +146,8 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
       return;
     }
     SegmentContent content = read();
+    // Ratis may be writing an entry at the end of the file, so an unreadable rest is an error only
+    // if it begins at or before the last entry to copy.
     if (content.next() <= last && content.rest() != Rest.NONE) {
       throw damaged(content);
     }

@@ -120,6 +120,12 @@ final class CutDriver extends OperationDriver<AdvanceCut> {
         : waitFor(heir + ": " + obstacle);
   }
 
+  /**
+   * Turns the heirs' answers into the command for the next stage, or returns the first obstacle. If
+   * the cut has no time yet, this is the first stage, and the earliest answer counts; otherwise the
+   * latest. The command names the home version at which the heirs were asked, and has no effect if
+   * the homes or the cut have changed since.
+   */
   private static Outcome<AdvanceCut> decide(
       Directory directory, Cut cut, List<Outcome<List<HlcTimestamp>>> heirs) {
     List<HlcTimestamp> times = new ArrayList<>();

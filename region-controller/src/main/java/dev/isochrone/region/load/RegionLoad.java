@@ -77,6 +77,8 @@ record RegionLoad(
 
   private double ofLog(int log, NodeId node) {
     List<PartitionEntry> all = layout.entries();
+    // The entries are indexed by partition id, and include merged partitions. A node may report a
+    // partition that this layout does not have yet.
     return sum(
         report(nodes, node).partitions().stream()
             .filter(load -> load.partition() < all.size() && all.get(load.partition()).log() == log)

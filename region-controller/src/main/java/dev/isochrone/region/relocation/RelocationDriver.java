@@ -106,7 +106,13 @@ public final class RelocationDriver extends OperationDriver<RelocationCommand> {
             open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())));
   }
 
-  /** The regions that have not finished the stage. A copy that was given up waits for no region. */
+  /**
+   * The regions that have not finished the stage. A region has finished once its nodes confirm the
+   * stage's home version for all slots.
+   *
+   * <p>The result is empty if no relocation is open, or if it was given up and is still in the
+   * stage COPY. That copy will never be used, so the stage ends without waiting for any region.
+   */
   private CompletableFuture<List<Region>> findBehind(GlobalDirectoryState state) {
     Optional<Relocation> open =
         state

@@ -20,8 +20,14 @@ import java.util.stream.Stream;
  * or replaced tables that stay for an undrop. As a rule, a table expires one window of history
  * after its drop. Pure functions.
  *
+ * <p>The directory lists the objects of SQL as tables, of four kinds. Only {@code TABLE} has rows
+ * of users. The other three are <b>internal</b>: {@code INDEX}, {@code SEQUENCE}, and {@code
+ * NO_ROWS}, which is a view, type or schema.
+ *
  * <p>A load replaces a table by a successor with a new id, and the old table is its
- * <b>predecessor</b>. All of them share a <b>first id</b>, the id from before the first load.
+ * <b>predecessor</b>. All of them share a <b>first id</b>, the id from before the first load. A
+ * <b>scope</b> is the directory's record of a set of rows whose home has moved, with their present
+ * home and their former ones.
  */
 public record DropWindows(GlobalDirectoryState state) {
   /**
@@ -43,9 +49,12 @@ public record DropWindows(GlobalDirectoryState state) {
   }
 
   /**
-   * By the id of each kept table, when it expires. An index waits for its table. A sequence, type,
-   * view or schema waits for all tables that were dropped with it or earlier, because their
-   * definitions may need it.
+   * By the id of each kept table, when it expires. All tables of one statement or load have the
+   * same time of their drop, and this method goes through the drops from the oldest to the newest.
+   *
+   * <p>An index waits for its table, by waiting for all tables with rows of users in its drop. A
+   * sequence, type, view or schema waits for all such tables that were dropped with it or earlier,
+   * because their definitions may need it.
    */
   public Map<Integer, Instant> ends() {
     Set<Integer> surplus = surplus();
@@ -76,13 +85,30 @@ public record DropWindows(GlobalDirectoryState state) {
   }
 
   /**
-   * When a kept table expires, apart from the tables that need it. A table that a load has replaced
-   * during a failover must stay for the conflict records of the failed region: until the failback,
-   * and for one more window.
+   * When a kept table expires, apart from the tables that need it. That is one window after its
+   * drop, or {@code REPLACED_GRACE} after it for a surplus predecessor.
    *
-   * <p>That can only concern a table with rows that have had another home. The failback is still to
-   * come while a successor has rows that began at the heir, and have never had their home in the
-   * failed region.
+   * <p>A table that a load has replaced during a failover stays longer. For example, us-east is
+   * failed over to eu-west, and a load then replaces {@code users}. When us-east returns, its late
+   * writes belong to the old table, and become conflict records there. So the old table must stay
+   * until the failback, and for one more window.
+   *
+   * <p>The directory shows this case in the scopes of the successors:
+   *
+   * <ol>
+   * <li>The rows of the new {@code users} that belong in us-east <b>begin at the heir</b>: the
+   * table is created with a scope whose home is eu-west. That scope lists us-east among the failed
+   * regions from which the rows were taken, but not among their former homes, because they never
+   * were there. While any successor has such a scope ({@code hasBegunAtHeir}), the end is {@code
+   * NO_END}, and the table does not expire.
+   * <li>The failback moves the rows to us-east, and takes us-east off the list of failed regions.
+   * That ends {@code NO_END}; the end of the failover alone does not. The scope now has the reason
+   * {@code FAILBACK} and the time of that move, and the table stays for one window after the latest
+   * such time.
+   * </ol>
+   *
+   * <p>An operator's move of the rows, or the removal of the failed region, also takes the region
+   * off that list. It ends {@code NO_END} without a further window.
    */
   private Instant ownEnd(TableSpec kept, Set<Integer> surplus) {
     Duration window = kept.attributes().history();
@@ -90,6 +116,8 @@ public record DropWindows(GlobalDirectoryState state) {
         kept.dropped()
             .orElseThrow()
             .keptUntil(surplus.contains(kept.id()) ? REPLACED_GRACE : window);
+    // A failover gives the rows that it moves a former home. So if no scope of this table has one,
+    // no failover has taken rows from it, and no late writes can arrive.
     if (scopes(kept).allMatch(moved -> moved.former().isEmpty())) {
       return end;
     }
@@ -111,7 +139,11 @@ public record DropWindows(GlobalDirectoryState state) {
     return first.isAfter(second) ? first : second;
   }
 
-  /** The directory's records of the table's sets of rows whose home has moved. */
+  /**
+   * The table's scopes. The directory files them by the table's name, not by its id. That is safe
+   * although a successor takes over the name: a kept table is renamed to a reserved name that
+   * contains its id, and its scopes are renamed with it.
+   */
   private Stream<MovedScope> scopes(TableSpec table) {
     return state.homes().of(table.name()).values().stream();
   }

@@ -78,6 +78,11 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
   /**
    * The moves with which a new table begins: those of its owner, or of a parent in whose domains
    * its rows must be. {@link NewTableHeirs} places the rows of failed regions.
+   *
+   * <p>The owner is the table to which an index or sequence belongs. A parent is the target of a
+   * foreign key, and counts only if the new table has residency by home. The first of these tables
+   * with the same home rule and the same domains is the model. A hidden table that replaces or
+   * patches another table is not new, and gets nothing here.
    */
   static List<MovedScope> ofNew(GlobalDirectoryState state, TableSpec table) {
     if (!FormatFeature.OWNED_TABLES_MOVE.isOn(state.formatLevel())
@@ -108,10 +113,12 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
   }
 
   private MovedScope inherit(MovedScope moved, ScopeId scope) {
-    // No former home has rows of the hidden table, so the former homes are dropped. The exception
-    // is a region that lost the rows in a failover that has since ended. A scope without former
-    // homes would count as having begun at an heir, and that heir then keeps the old table until
-    // the failback. That is wanted only during a failover.
+    // No former home has rows of the hidden table, so the former homes are dropped, with one
+    // exception. `takenFrom` lists the regions whose failovers have moved the rows. If one of these
+    // is missing from the former homes, the rows count as having begun at an heir, and the
+    // controllers then keep the replaced table until the failback, for the late writes of the
+    // failed region. That is wanted only while the region is failed over. So a region in
+    // `takenFrom` whose failover has ended stays a former home.
     SortedMap<Region, Integer> former = new TreeMap<>(moved.former());
     former
         .keySet()

@@ -87,8 +87,14 @@ public final class RegionLease {
 
   /**
    * Says why clients should use another node. Pools keep a connection for as long as it answers, so
-   * a node that is cut off must send them away. Requests wait out a short lack of grants instead.
-   * Without leases, clients always stay.
+   * a node that is cut off must send them away. Without leases, clients always stay. With leases,
+   * they are sent away in two cases:
+   *
+   * <ul>
+   * <li>The node has heard of a failover that its directory lacks.
+   * <li>The node has never had a grant, or its lease has run out and it asked for its last grant at
+   * least {@code PATIENCE} ago. During a shorter lack of grants, requests wait instead.
+   * </ul>
    *
    * @param homeVersion that of the node's directory
    */
@@ -109,7 +115,11 @@ public final class RegionLease {
     return state.isStarting() || newest.isOn();
   }
 
-  /** Whether the node should ask the leader of the global directory now. */
+  /**
+   * Whether the node should ask the leader of the global directory now. With leases, it asks if a
+   * newer policy waits for a grant to take over, or if the lease is due for renewal. Without
+   * leases, it asks only during its start.
+   */
   public boolean needsGrant() {
     State current = state;
     LeasePolicy policy = newest;
@@ -129,7 +139,10 @@ public final class RegionLease {
 
   /**
    * Takes the leader's confirmation that the region had no later failover than this one. Grants may
-   * arrive in any order.
+   * arrive in any order, so it keeps the latest time and the latest failover of all.
+   *
+   * <p>The lease counts from the request, not from the answer. Otherwise an answer that was delayed
+   * on its way could let the node serve after the controllers consider its lease over.
    *
    * @param askedNanos the ticker's time before the request was sent
    * @param lastFailover a home version; 0 if there was none

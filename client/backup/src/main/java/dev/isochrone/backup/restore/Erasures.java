@@ -127,8 +127,9 @@ final class Erasures {
    * The erasures that apply to a saved table as of a moment.
    *
    * <p>An erasure in this very table always counts. An erasure in a related table, such as a
-   * restored copy of it, counts only if it is after the moment, because a table that outlived such
-   * an erasure kept its rows.
+   * restored copy of it, counts only if it is after the moment. If it is earlier, the saved table
+   * was still in use after that erasure, which has not deleted its rows, so the restore must bring
+   * them back.
    */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));

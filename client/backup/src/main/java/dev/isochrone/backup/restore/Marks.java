@@ -77,10 +77,12 @@ final class Marks {
 
   /**
    * Refuses a table that exists, unless a restore of the same saved table to the same moment has
-   * created it. That restore may have been for another domain.
+   * created it. That restore may have been for another residency domain. Each domain has its own
+   * mark, so several marks can match.
    *
-   * <p>A mark with the table id 0 was saved just before its table was to be created, so it accounts
-   * only for an empty table.
+   * <p>A mark with the table id 0 was saved just before its table was to be created. Another client
+   * may have created a table of that name instead, so such a mark accounts only for an empty table.
+   * A mark with the table's real id is proof, and is preferred.
    */
   void requireOwn(TableSpec present, RestoreMark wanted) throws BackupException, RefusedException {
     Optional<RestoreMark> found =

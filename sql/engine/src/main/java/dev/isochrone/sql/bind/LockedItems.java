@@ -81,7 +81,13 @@ public final class LockedItems {
     return Optional.ofNullable(subqueries.get(alias));
   }
 
-  /** Turns an item into a plan with {@code binder}, and treats the item as the table above says. */
+  /**
+   * Turns an item into a plan with {@code binder}, and treats the item as the table above says.
+   *
+   * <p>The tables of a view or subquery become tables of the query if its plan ends in a
+   * projection, it is no plain table, a locking clause covers it, and none of its result columns is
+   * volatile or has a subquery.
+   */
   FromBinder.Source bind(From item, Scope scope, Function<From, FromBinder.Source> binder) {
     if (!items.contains(item)) {
       return binder.apply(item);

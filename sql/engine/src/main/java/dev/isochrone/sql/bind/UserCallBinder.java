@@ -86,8 +86,9 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
   /**
    * Whether the call can refer to this function. A function that is created later must not change
    * the meaning of a stored text. So a view calls only the functions that it recorded at its
-   * creation. In a stored expression of a table, the unqualified name of a built-in function never
-   * means a user's function.
+   * creation; their OIDs are among the keys of its {@code widths}. In a stored expression of a
+   * table, the unqualified name of a built-in function never means a user's function. The context
+   * has an {@code owner} exactly while such an expression is bound.
    */
   private boolean canBeMeant(UserFunction function) {
     return exprs
@@ -129,6 +130,9 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     }
     Optional<Collation> common = Collation.common(Coercions.types(operands));
     UnaryOperator<Type> collated = type -> type.withCollation(common.or(type::collation));
+    // The types of all parameters, also those for output, which have an operand only in a
+    // procedure. A parameter that is declared as `record` takes the type of its operand, if it has
+    // one.
     List<Type> types = new ArrayList<>();
     Iterator<Scalar> given = operands.iterator();
     for (FunctionDefinition.Parameter each : definition.parameters()) {

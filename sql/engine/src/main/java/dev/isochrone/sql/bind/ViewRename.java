@@ -74,6 +74,7 @@ public record ViewRename(
         || isNewName(column.name())
         || (comesFromRenamed(column) && scope.rangeOf(column).isPresent())) {
       Range range = scope.rangeOf(column).orElseThrow(() -> refusal(view));
+      // The range's name must not be hidden by a nearer item of FROM with the same name.
       require(scope.range(List.of(range.name())).equals(range));
       text.replace(name.at(), spell(column, scope));
     }

@@ -35,6 +35,9 @@ final class PartitionRules {
     if (after.isPartitioned()) {
       checkParent(schema, after);
     }
+    // From here on, `parent` is the partitioned table after the statement, and `former` is the same
+    // table before it. For each partition, `had` and `has` are its counterparts before and after
+    // the statement, by the numbers of the parent's parts.
     Table parent = after.partitionParent().orElse(after);
     Table former = before.partitionParent().orElse(before);
     for (Table partition :
@@ -52,6 +55,8 @@ final class PartitionRules {
         // first, with ONLY.
         boolean mayFollow = part instanceof Part.Indexed && !had.containsKey(part.number());
         if (!has.containsKey(part.number()) && !mayFollow) {
+          // This only chooses the SQLSTATE: a missing trigger or index gets another one than a
+          // missing constraint.
           boolean isDependency =
               part instanceof Part.Trigger
                   || (part instanceof Part.Indexed index && !index.kind().isConstraint());

@@ -149,6 +149,7 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
     }
     Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
     for (TableScan scan : all) {
+      // A scan counts if it reads whole homes, or if it is a lookup in exactly one home.
       if (scan.isWhole() || scan.homes(run).size() == 1) {
         reads
             .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
@@ -169,8 +170,12 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
 
   /**
    * The read level that the tables choose for this query: the strictest of their default levels, if
-   * all of them allow reads of local copies. Empty if a scan has a secondary index, because such a
-   * lookup is expected to find a row just written.
+   * all of them allow reads of local copies. A table allows that if its default level is eventual
+   * or bounds the staleness, it is transactional and not temporary, and this region stores all its
+   * rows.
+   *
+   * <p>The result is also empty if a scan has a secondary index, because such a lookup is expected
+   * to find a row just written.
    */
   public Optional<ReadLevel> tableLevel(Store store) {
     for (TableScan scan : all) {

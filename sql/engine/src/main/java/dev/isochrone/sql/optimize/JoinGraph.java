@@ -143,6 +143,8 @@ final class JoinGraph {
       List<Scalar> added = List.copyOf(implied.values());
       List<Scalar> usable =
           Cursors.concat(conditions(within(root.inputs() | table.inputs())), added);
+      // The table qualifies if the recursion for an earlier table has not visited it meanwhile, an
+      // equality joins it to the root, and the conditions fix a whole unique key of it.
       if (unvisited.contains(table)
           && usable.stream().anyMatch(each -> JoinLink.isKey(each, table.node().outputs()))
           && JoinLink.isOneRow(table.node(), usable, indexes)) {
@@ -179,7 +181,8 @@ final class JoinGraph {
 
   /**
    * The equalities {@code from.a = to.c} that follow from {@code from.a = b AND b = to.c}, by the
-   * position of the latter condition.
+   * position of the latter condition. Here {@code b} is a column of a third input. With such an
+   * equality, a branch can join the two tables without that input.
    */
   private Map<Integer, Scalar> implied(Part from, Part to) {
     Map<Scalar, Scalar> equal = new HashMap<>();

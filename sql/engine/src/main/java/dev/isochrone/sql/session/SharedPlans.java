@@ -54,7 +54,14 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
     return text.length() <= CHARACTERS_MAX && !context.setting(MODE).equals(Optional.of(CUSTOM));
   }
 
-  /** Returns a statement with a cached plan, or else the planner's. */
+  /**
+   * Returns a statement with a cached plan, or else the planner's.
+   *
+   * <p>A shape can have several plans. A plan serves this text if it has not expired, is still
+   * current for the session's schema and settings, has the same values in all literals that it has
+   * not replaced, and its assumptions hold for the other values. If no plan serves, the unexpired
+   * ones stay in the cache, and a new one joins them.
+   */
   Prepared get(Literals literals, List<Integer> parameterOids, Supplier<Prepared> planner) {
     if (!isCacheable(literals.text())) {
       return planner.get();
@@ -76,6 +83,8 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
         kept.add(plan);
       }
     }
+    // Caches nothing at the first use of a shape, for which `find` is empty and has just noted the
+    // shape, nor if the shape has no room for another plan.
     if (known.isEmpty() || kept.size() == PlanCache.PLANS_PER_SHAPE_MAX) {
       return planner.get();
     }

@@ -103,7 +103,8 @@ public final class ChunkWriter {
 
   /**
    * Reads the present version of a row, if the transaction has seen it with large values. Only such
-   * a row can have old chunks.
+   * a row can have old chunks, because rows are read before they change. It flushes first, so that
+   * the read sees this writer's own earlier writes.
    */
   private Optional<Document> findLarge(List<Key> replicas) {
     Set<Key> large = transaction.largeRows();

@@ -32,6 +32,7 @@ import java.util.Set;
 public final class DomainLog {
   /** A step, with the domains that divide its table at that time. */
   private record Entry(Step step, Set<DomainName> domains) {
+    /** Whether the step creates, changes, drops or truncates a divided table. */
     boolean changesDividedTable() {
       return step instanceof DomainWork.Edited edit
           ? Iterables.any(
@@ -76,8 +77,8 @@ public final class DomainLog {
 
   /**
    * Records tasks for the other domains, and runs {@code here}, which does the same work in this
-   * domain. The table must be closed before the commit. Nothing is recorded for a private table: a
-   * temporary or new one, which no other session knows.
+   * domain. The table must be closed to other writers before the commit. Nothing is recorded for a
+   * private table: a temporary or new one, which no other session knows.
    */
   public void run(Table table, List<Task> tasks, Runnable here) {
     if (!workspace.isPrivate(table.spec())) {
@@ -139,6 +140,9 @@ public final class DomainLog {
     boolean isMigration = entries.stream().anyMatch(Entry::changesDividedTable);
     List<Entry> all = new ArrayList<>(isMigration ? scannedByOid.values() : List.of());
     all.addAll(entries);
+    // A table's domains can change within the transaction. All its tasks go to the domains that
+    // divided it at the last of its tasks that has any. A table that was divided at none of its
+    // tasks gets no entry here, so its tasks are sent nowhere.
     Map<Integer, Set<DomainName>> lastDomains = new HashMap<>();
     for (Entry entry : all) {
       if (entry.step() instanceof Task task && !entry.domains().isEmpty()) {

@@ -105,8 +105,9 @@ public final class StoredRows implements RowSource {
             KeyedRow row = rows.next();
             boolean isOwn = scope.contains(row, snapshot.metadata());
             // Also list the rows that a later home has written. A home epoch of at least
-            // HomeVersions.FIRST shows that the row has moved. Such a version explains why a side
-            // no longer has the compared one.
+            // HomeVersions.FIRST shows that the row has moved. The scope may no longer contain such
+            // a row, so without it this side would seem to have lost the version that the other
+            // side lists. With it, the caller sees that a newer version has replaced that one.
             if (isOwn || row.row().version().homeEpoch() >= HomeVersions.FIRST) {
               RowSummary summary =
                   RowSummary.of(row, RowScope.policy(row, snapshot.metadata()), !isOwn);
@@ -152,6 +153,17 @@ public final class StoredRows implements RowSource {
     return isOwn ? metadata.time().closed() : OriginFrontier.ofRows(metadata, origin);
   }
 
+  /**
+   * Runs a reading on a snapshot. It refuses with {@code CHANGING} if the two sides could differ
+   * although no row is lost:
+   *
+   * <ul>
+   * <li>The store's log and the scope disagree on the number of removed regions, or the region of
+   * either side is leaving the cluster.
+   * <li>The table was dropped.
+   * <li>The partition has given a part of the range away in a split.
+   * </ul>
+   */
   private <T> Outcome<T> read(StoredKeyRange range, Function<StoreSnapshot, T> reading) {
     if (range.from().length() < Integer.BYTES) {
       return Outcome.refused(Refusal.of(RefusalCode.INVALID_REQUEST, "range: it names no table"));

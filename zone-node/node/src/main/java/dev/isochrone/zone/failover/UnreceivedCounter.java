@@ -59,6 +59,9 @@ public final class UnreceivedCounter {
       List<UnreceivedQuery.Heir> heirs,
       TimeLimit limit) {
     LinkedOutbox outbox = new LinkedOutbox(replica, () -> false, Optional::empty);
+    // The outbox shows all that the heirs lack only if the partition itself has forgotten nothing.
+    // So the count is incomplete if the partition has a recorded loss of changes that it had
+    // already sent, or may have started from older disks.
     UnreceivedCounter counter =
         new UnreceivedCounter(region, directory, outbox.withoutCopies(), limit);
     boolean isComplete =
@@ -93,6 +96,7 @@ public final class UnreceivedCounter {
           isComplete &= add(change, heir, layout.get());
         }
       }
+      // Gives up if the read has made no progress, or if more remains and the time is over.
       if (slice.to() <= position || (slice.to() < last && limit.isExpired())) {
         return false;
       }
@@ -102,8 +106,9 @@ public final class UnreceivedCounter {
   }
 
   /**
-   * Whether this heir gets the row. A row that has already left the failed region stays with its
-   * new home. Any other row goes to the heir of its table.
+   * Whether this heir gets the row. If the directory names the failed region as a former home of
+   * the row, the row has already left that region, and its present home counts as its heir. Any
+   * other row goes to the heir of its table.
    */
   private boolean isInherited(StoredKey key, UnreceivedQuery.Heir heir) {
     return directory
@@ -119,6 +124,7 @@ public final class UnreceivedCounter {
    * not be counted.
    */
   private boolean add(Change change, UnreceivedQuery.Heir heir, Layout layout) {
+    // The heir's partitions are at different positions. The one that owns the row's slot counts.
     Optional<Long> received =
         change.key().slot().map(slot -> heir.positions().get(layout.owner(slot).id()));
     if (received.isPresent() && change.sequence() > received.get()) {

@@ -51,9 +51,12 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
 
   /**
    * The table that took the place of {@code kept}, if a feed of {@code named} can continue there.
-   * That table must have directly replaced {@code kept}, have the same partition key, and have
-   * homes. It must also have kept the moved homes of the rows. Otherwise the versions of those rows
-   * begin anew, and consumers would ignore them as old.
+   * The candidate is the table that had the rows at the moment when {@code kept} was dropped.
+   *
+   * <p>It must have directly replaced {@code kept}: it was loaded after {@code kept} was loaded,
+   * and not after {@code kept} was dropped. It must have the same partition key, and have homes. It
+   * must also have kept the moved homes of the rows. Otherwise the versions of those rows begin
+   * anew, and consumers would ignore them as old.
    *
    * @param named the table that has the name now; it may be several replacements later
    */
@@ -72,9 +75,12 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
 
   /**
    * Adjusts a page of a replaced table, so that its time stays before the start of the next table.
-   * Once the consumer has the last change, the page's token points to the first row of the {@link
-   * Replacement}. The token of a feed's first page never does, because clients rewind that token to
-   * the feed's start.
+   * A page that has not reached that start stays as it is.
+   *
+   * <p>A page that has reached it and has no changes shows that the consumer has the table's last
+   * change. Its token then points to the first row of the {@link Replacement}. That happens only if
+   * the request came with a token. A request without one is the feed's first, and clients rewind
+   * the token of that page to the feed's start, which would then lie in the wrong table.
    */
   static FeedPage leadTo(TableSpec next, FeedRows rows, FeedStart start, FeedPage page)
       throws RefusedException {

@@ -38,6 +38,10 @@ public record NodeSalvage(DataDirectory data, SortedMap<Integer, StoreSalvage> s
   /**
    * Reads all stores.
    *
+   * <p>A log is <b>sole</b> if this node is its only member. If the node has no sole log, the
+   * stores are checked as those of replicas that others can repair. If any log has other members,
+   * the plan must not lose rows, because another replica may still have them.
+   *
    * @throws IOException also if the node runs, or if other replicas may have the missing rows
    */
   public static NodeSalvage plan(DataDirectory data, EncryptionConfig encryption)

@@ -70,6 +70,10 @@ final class LockAttempt {
   /**
    * Takes the lock if it is free, and returns whether it has. The keepers' answers count only for a
    * limited time, their lease, so it asks again if that has run out already.
+   *
+   * <p>Taking a free lock can still fail. If the vote has skipped silent nodes, a quorum of the
+   * keepers must first store the claim, so that they can refuse the writes of those nodes. Without
+   * that quorum, it throws.
    */
   boolean bid() {
     Claims.Round round;
@@ -95,8 +99,11 @@ final class LockAttempt {
       if (!areHolders
           && !since.equals(HlcTimestamp.MIN)
           && valueOf(waits.wouldCloseCycle(blockers, waiter.deadline()))) {
-        // Only waiting requests are in the way. Going to the front of the queue may end the cycle,
-        // which then is no deadlock.
+        // The blockers don't hold the lock, but are only ahead in the queue, and one of them waits
+        // for this transaction, perhaps through others. For example, this transaction holds a weak
+        // mode, another one queues for a strong mode behind it, and this request queues behind that
+        // one. Going to the front of the queue may end the cycle, which then is no deadlock. The
+        // time MIN is the front, so a request moves only once.
         since = HlcTimestamp.MIN;
         waits.end();
       } else {
@@ -111,7 +118,10 @@ final class LockAttempt {
     }
   }
 
-  /** Asks until the request is either free or blocked. */
+  /**
+   * Asks until the request is either free or blocked. While the votes decide neither, it withdraws
+   * the request and asks again, for at most {@code NO_QUORUM_MAX}.
+   */
   private Claims.Round ask(Claim.Request request, Duration patience) {
     waiter.checkCancelled().run();
     Claims.Round round =
@@ -136,6 +146,11 @@ final class LockAttempt {
     var _ = waiter.await(claims.keepOnly(Map.of(own, own.get().held())));
   }
 
+  /**
+   * Refuses a round that decides nothing. A vote is valid if no further blockers can exist, and
+   * only a valid vote can show that the lock is free. One known blocker shows that it is not,
+   * however few keepers have answered.
+   */
   private static Outcome<Claims.Round> ifDecided(Claims.Round round) {
     return round.vote().isValid() || !round.vote().blockers().isEmpty()
         ? Outcome.done(round)

@@ -56,6 +56,11 @@ public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, Compari
         answer -> answer);
   }
 
+  /**
+   * Counts a part of the first replica on this node whose partition's id is at least that of the
+   * request's position. The next position is a later slot of the same partition, or the first slot
+   * of the next id. The answer has no next position once no replica is left.
+   */
   private CountAnswer count(CountRequest request) throws RefusedException {
     Directory directory = gateway.directory();
     TableName name = RequestWire.table(request.getTable());
@@ -88,6 +93,8 @@ public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, Compari
     if (!left.isEmpty()) {
       int partition = left.firstKey();
       try {
+        // A load or restore gives a table a new id. Rows under its earlier ids can still be on the
+        // disk after their purge, and the count would miss them.
         if (counts.hasPurgedPast(left.values().iterator().next().store())) {
           throw Refusal.of(
                   RefusalCode.REGION_BUSY,

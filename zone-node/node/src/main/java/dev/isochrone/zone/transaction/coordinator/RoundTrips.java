@@ -64,6 +64,11 @@ final class RoundTrips {
             .map(request -> send(request.to(), request.call(), calls.attempt(deadline))));
   }
 
+  /**
+   * Sends a call to the leader of a partition. A call to another region counts when it ends. Its
+   * round trip has the number after those that had ended when it was sent, and the count rises to
+   * that number. So calls that overlap count once.
+   */
   Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline) {
     int shared = starting.get();
     int trip = shared == 0 ? count.get() + 1 : shared;

@@ -58,7 +58,10 @@ public final class Staging {
   }
 
   /**
-   * Reads rows in the {@link #closedView}, from this node's copies if it can. Blocks on the disk.
+   * Reads rows in the {@link #closedView}, from this node's copies if it can. It can if its
+   * replicas have all versions up to {@code closedAt}: the table has taken no write since, so the
+   * copies equal the rows at their homes. Otherwise it reads as the transaction usually does.
+   * Blocks on the disk.
    *
    * @param closedAt a time after all writes to their table
    */
@@ -94,6 +97,9 @@ public final class Staging {
   /**
    * Checks now what an ordinary commit would check: limits, definitions and reads, but not the
    * children of removed rows. The result stays true only for closed tables.
+   *
+   * <p>It tries again after a transient refusal, unless that refusal says that a load or staged
+   * commit has closed a table to the call.
    */
   public CompletableFuture<Outcome<Step.Ok>> validate(TimeLimit deadline) {
     return transaction.statement(() ->
@@ -153,7 +159,10 @@ public final class Staging {
                     : Step.refused(refusal));
   }
 
-  /** Whether a needed row still exists. An index entry must also have kept its version. */
+  /**
+   * Whether a needed row still exists. An index entry must also have kept its version, because a
+   * later version of the entry may name another row.
+   */
   private boolean isKept(PlacedKey key, @Nullable StoredRow row) {
     return row != null
         && !RecordCodec.isTombstone(row.record())

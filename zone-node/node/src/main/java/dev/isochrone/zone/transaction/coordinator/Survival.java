@@ -51,7 +51,8 @@ record Survival(
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
 
   /**
-   * Whether a commit writes a table with {@code survive = 'region'}.
+   * Whether a commit writes a table with {@code survive = 'region'}. A share is one partition's
+   * part of the commit, and its samples are one written row of each table.
    *
    * @throws RefusedException no other region may inherit one of its rows
    */
@@ -94,9 +95,13 @@ record Survival(
    * partitions can share a log.
    *
    * <p>A failover keeps a region's writes only up to the time that its slowest partition has closed
-   * and sent. So each log must close the commit's time at once, which the call makes it do. One
-   * success is enough, because it says that the standby has the batches of all logs. The log whose
-   * batch reaches the standby last is the first to hear that.
+   * and sent. That includes partitions that the commit has not written, and an idle one would close
+   * the commit's time only when its timer fires. So the call makes each log close that time at
+   * once.
+   *
+   * <p>One success is enough, because a log answers only when the standby has the batches of all
+   * logs. The log whose batch reaches the standby last is the first to hear that, and this method
+   * can't know which log that will be.
    */
   private Step<Reply> askLogs(OriginPartition written, Call call, TimeLimit end) {
     AtomicBoolean isAnswered = new AtomicBoolean();
@@ -109,6 +114,7 @@ record Survival(
         .always(() -> isAnswered.set(true));
   }
 
+  /** Makes one attempt. If the partition has merged into another one, it asks that one. */
   private Step<Reply> ask(OriginPartition partition, Call call) {
     return trips.send(calls.routes().successor(partition), call, calls.in(ATTEMPT_MAX));
   }

@@ -99,10 +99,15 @@ final class SequenceCalls {
   }
 
   /**
-   * Waits until the possible heirs of this region have its versions up to a time. A counter may run
-   * only a bounded distance ahead of them, so that an heir can skip all values whose reservation a
-   * failover has lost. It does not wait for regions that are away or get a copy of all rows, so
-   * that they stop no inserts.
+   * Waits until the possible heirs of this region have its versions up to a time.
+   *
+   * <p>A failover can lose the last writes of a counter, although their values were handed out. To
+   * repeat none of them, the heir skips a fixed number of values. That is enough only if the
+   * counter never runs further ahead of the heir. So a node that advances a counter calls this at
+   * regular checkpoints, with the time of the previous checkpoint, and goes on only if it succeeds.
+   *
+   * <p>It does not wait for regions that are away or get a copy of all rows, so that they stop no
+   * inserts.
    */
   Step<Reply> awaitHeirs(PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
     Routes routes = homes.routes();
@@ -121,13 +126,22 @@ final class SequenceCalls {
             reached.containsAll(heirs) ? Step.done(new Reply.Done(upTo)) : Step.refused(HEIR_LAGS));
   }
 
+  /**
+   * Whether a peer gets this partition's changes in the ordinary way: it neither needs a copy of
+   * all rows nor is still receiving one, and it was not removed.
+   */
   private static boolean isFollowing(@Nullable PeerProgress peer) {
     return peer != null && peer.state() == PeerProgress.State.ACTIVE && peer.copy().isEmpty();
   }
 
   /**
-   * Whether another region may inherit rows of any transactional table from this one. All such
-   * tables count, because the slowest heir decides the cut for all.
+   * Whether another region may inherit rows of any transactional table from this one. That is so if
+   * the table has a home here, and a failover that prefers the other region would really choose it.
+   * It would not if, for example, the other region may not store the rows.
+   *
+   * <p>All such tables count, not only the sequence's own. A failover has one cut for all of them,
+   * at the time that the slowest heir has reached. So a slow heir of any table can make the
+   * failover undo writes of the counter.
    */
   private boolean canInherit(Directory directory, Region other) {
     Region here = homes.gateway().localRegion();

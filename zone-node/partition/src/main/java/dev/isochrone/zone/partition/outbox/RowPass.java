@@ -74,6 +74,8 @@ public final class RowPass {
       // rows.
       outstanding.clear(); // Also rows that were refused, or that apply left out.
     }
+    // A step counts as applied as soon as the peers have acknowledged anything after the sequence
+    // at which it was read. That is an estimate, which only sets the pace of the pass.
     outstanding.removeIf(sent -> sent.after() < acknowledged);
     return outstanding.stream().mapToLong(Sent::bytes).sum() < OUTSTANDING_BYTES_MAX
         ? Optional.of(read(after))

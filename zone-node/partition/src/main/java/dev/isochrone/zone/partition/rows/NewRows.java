@@ -77,6 +77,12 @@ record NewRows(Predicate<List<StoredKey>> areNew, ApplyContext rules) {
     return Optional.of(rows);
   }
 
+  /**
+   * Whether a mutation is a plain put that can't fail on a new row, and whose version differs from
+   * the first one's only in key and document. So its condition must be none or "absent", and its
+   * routing and writer must be those of the first. The first one's routing check then holds for
+   * all, and all records can be encoded from one header.
+   */
   private static boolean isPutLike(Mutation first, Mutation next) {
     return next.effect() == Mutation.Effect.WRITE
         && next.document().isPresent()

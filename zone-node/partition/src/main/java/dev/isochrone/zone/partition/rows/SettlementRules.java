@@ -63,9 +63,17 @@ final class SettlementRules {
   }
 
   /**
-   * Whether the row has no write from after the loss, which a replay would replace. For a late
-   * write, the row's content must be older than the lost version; a replayed row counts with the
-   * age of its source. For a loser in a multi-master table, the row must still be the winner.
+   * Whether the row has no write from after the loss, which a replay would replace. There are three
+   * cases:
+   *
+   * <ul>
+   * <li>A mergeable row, unless the lost version is a deletion, must still contain all lost values.
+   * <li>For any other loser in a multi-master table, whose record has no {@code arrivedLate}, the
+   * row must still be the winner.
+   * <li>For a late write, the row's content must be older than the lost version. A row that an
+   * earlier replay has written has a new stamp, but counts with the age of the version that it
+   * repeats.
+   * </ul>
    */
   private static boolean isUnchanged(ConflictRecord conflict, StoredRow row) {
     if (isMergeable(conflict) && !conflict.loser().tombstone()) {

@@ -87,6 +87,11 @@ final class Sweep {
             Iterators.filter(versions, row -> !open.containsEntry(table, identity(table, row)))));
   }
 
+  /**
+   * Takes the next batch from the rows, and pushes its work. The stack runs that work in the
+   * reverse order: first the searches for the batch's children, then the erasure of the batch, and
+   * then the next batch.
+   */
   private void nextBatch(Table table, Iterator<@Nullable Object[]> rows) {
     ListMultimap<Key, @Nullable Object[]> batch = ArrayListMultimap.create(0, 1);
     for (long bytes = 0; bytes < BATCH_BYTES_MAX && rows.hasNext(); ) {
@@ -100,6 +105,7 @@ final class Sweep {
     HlcTimestamp absentAt = calls.now();
     removeLiving(table, batch.keySet());
     steps.push(() -> nextBatch(table, rows));
+    // False if no row is left in the batch, because all of them still exist.
     if (open.putAll(table, batch.keySet())) {
       steps.push(() -> erase(table, batch, absentAt));
       for (Reference reference : cascade.reach().followedFrom(table)) {

@@ -114,6 +114,10 @@ final class RegionLosses {
    * raises the floor of each table of which this region did not have all rows before: the removal
    * can bring rows whose earlier versions have reached only other regions.
    *
+   * <p>{@code hasAllRowsBefore} reads the node's present directory. At the last stage, that
+   * directory may already lack the removed region, and then can't always tell what this region had
+   * before. So a yes from an earlier stage is remembered, and spares the table.
+   *
    * @param at when the partition has reached this stage
    */
   void onNextStage(Departure departure, List<Integer> tableIds, Origin self, HlcTimestamp at) {

@@ -91,7 +91,10 @@ final class OutboxReader {
     }
   }
 
-  /** Adds a record; false if the slice is complete. */
+  /**
+   * Adds a record. Returns false without adding it if the slice is full, if the record is beyond
+   * {@code last}, or if a record before it is missing. The first record is taken whatever its size.
+   */
   private boolean add(OutboxRecord record) {
     Change change = record.change();
     if (full || change.sequence() != lastRead + 1 || change.sequence() > last) {

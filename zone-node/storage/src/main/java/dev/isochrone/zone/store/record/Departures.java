@@ -79,12 +79,20 @@ public record Departures(
     return (int) byOrigin.values().stream().filter(Departure::isSealed).count();
   }
 
-  /** Whether another region may lack this version, and will not get it from its writer. */
+  /**
+   * Whether another region may lack this version, and will not get it from its writer. That is so
+   * if the writer has begun to depart, and the version is later than {@code sharedUpTo()}.
+   */
   public boolean needsRelay(Stamp version) {
     return contains(version.origin()) && version.at().isAfter(sharedUpTo());
   }
 
-  /** All regions have the versions of departed regions up to this time. */
+  /**
+   * All regions have the versions of departed regions up to this time. Only a region that is lost,
+   * and not yet removed, lowers it. A region that leaves as planned sends its last changes itself,
+   * and a removal ends only when all regions have the same versions. Without such a lost region,
+   * the time is {@code MAX}, and no version needs a relay.
+   */
   public HlcTimestamp sharedUpTo() {
     return byOrigin.values().stream()
         .filter(Departure::isPending)
