@@ -82,7 +82,11 @@ record RequestPlan(
             .isPresent();
   }
 
-  /** Whether the row needs another plan, because its home was removed or failed over since. */
+  /**
+   * Whether the row needs another plan, because its home was removed or failed over since. {@code
+   * isForced} tests whether the home has an open failover with at least the given home version. So
+   * {@code planned + 1} ignores a failover that this plan's directory knew already.
+   */
   boolean isHomeGone(Directory newest) {
     Region home = route.homeReplicas().id().region();
     int planned = route.routingTable().directory().overrides().versions().current();

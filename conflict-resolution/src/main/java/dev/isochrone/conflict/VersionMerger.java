@@ -115,6 +115,12 @@ public final class VersionMerger {
         .anyMatch(version -> version.context().covers(stamp));
   }
 
+  /**
+   * Refuses a local write if the siblings that this region has written exceed its share of the
+   * row's record, or if all siblings together don't fit the record. The writer must then read the
+   * row, and replace its siblings. That can't help if the new version is this region's only one and
+   * is too large by itself, so that case is {@code TooLarge}.
+   */
   private static LocalWriteResult checkLimits(
       MergedRow merged, RowVersion newVersion, SiblingLimits limits) {
     List<RowVersion> versions = merged.row().versionsFrom(newVersion.version().stamp().origin());

@@ -28,6 +28,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   public Decision of(int tableId, Region region) {
     Directory current = directory.get();
     Decision decision = Residency.of(() -> current).of(tableId, region);
+    // `decision` so far follows only from the table's residency: it is MAY_HOLD if the region may
+    // store some of the table's rows, or gets or loses them in a relocation. The rest of this
+    // method narrows it.
     if (decision.permission() == Permission.MAY_HOLD && isDecidedByRow(current, tableId, region)) {
       return new Decision(Permission.SOME_ROWS, decision.domain());
     }
@@ -46,8 +49,10 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
         current.table(tableId).filter(table -> !table.placement().copies().isAll());
     if (isRemoved(current, region)
         && (limited.isPresent() || decision.permission() == Permission.MUST_NOT_HOLD)) {
-      // The nodes of a removed region may still serve reads. So the link to it waits, instead of
-      // announcing a closed timestamp while it leaves out rows that these nodes serve.
+      // The nodes of a removed region may still serve reads. If the link left out rows that these
+      // nodes serve, and still announced a closed timestamp, the nodes would take their old copies
+      // for current. So the link waits at each table of which it might leave out rows: one with a
+      // limited number of copies, or one that the region must not hold.
       return new Decision(Permission.UNKNOWN_TABLE, decision.domain());
     } else if (decision.permission() != Permission.MAY_HOLD || limited.isEmpty()) {
       return decision;
@@ -65,6 +70,11 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
    * Whether a relocation makes it necessary to decide row by row. After a relocation, a sender can
    * have changes of rows that it does not hold, so the sender's region says nothing about their
    * holders.
+   *
+   * <p>This holds for each table whose relocation has ever begun, with two exceptions. If the table
+   * is stored whole, which means that each holder has all rows, and the region may hold it, the
+   * region gets every row anyway. And if the sender or the region is removed, the rules of {@code
+   * of} for removed regions apply.
    */
   private boolean isDecidedByRow(Directory directory, int tableId, Region region) {
     return directory
@@ -82,6 +92,8 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     if (isRemoved(current, region)) {
       return true; // Since the decision about the table.
     }
+    // The region gets the row if a relocation sends it there. Otherwise, in a table with copies in
+    // all regions, it gets the row unless residency forbids that (isForeign).
     return current
         .table(key.tableId())
         .filter(table ->
@@ -98,12 +110,15 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
 
   /**
    * Decides for a row of a table with a limited number of copies: the region must be a recipient of
-   * the row's home, or of its next home.
+   * the row's home, or of its next home. A row has a next home if its rule spreads the rows of a
+   * departing home over the homes that stay.
    *
-   * <p>The sender sends a row whose home it never was only while a present or former home of the
-   * row departs. The reason is the <b>hand-over</b>, in which a partition sends its rows once more
-   * for the learners. A new leader repeats the hand-over, and that can end after the removal. Its
-   * rows could then arrive after their deletions were forgotten.
+   * <p>The sender must also be a present or former home of the row, unless such a home has a
+   * departure. That exception serves the <b>hand-over</b>, in which a partition sends its rows once
+   * more for the learners: if a home is lost, every region sends the copies that it has. The
+   * exception must not outlast the departure. A new leader repeats the hand-over, and that can end
+   * after the removal. Suppose that the row's home has deleted a row by then, and the receiver has
+   * forgotten the tombstone. The sender's old copy would bring the row back.
    */
   private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
     List<Region> departing = directory.departures().stream().map(Departure::region).toList();
@@ -138,11 +153,16 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
       Directory directory, TableSpec table, Region home, Region sender) {
     Set<Region> writers = new TreeSet<>(Set.of(home));
     writers.addAll(directory.overrides().formerHomes(table).getOrDefault(home, Map.of()).keySet());
+    // A departure is sealed once the other regions have no links to that region any more, so that
+    // it can't send its rows itself.
     boolean isLost =
         directory.departures().stream().anyMatch(d -> d.isSealed() && writers.contains(d.region()));
     if (table.placement().copies().isAll() || !(writers.contains(sender) || isLost)) {
       return false;
     }
+    // The rows go to the recipients of their home. If that home departs and the rule spreads its
+    // rows, they also go to the recipients of each home that stays. A recipient that is no holder
+    // yet is a learner.
     Set<Region> regions = CopyPlan.recipients(directory, table, home);
     if (directory.departure(home).isPresent() && Succession.spreads(directory, table)) {
       for (Region next : directory.homes(Succession.staying(directory, table))) {

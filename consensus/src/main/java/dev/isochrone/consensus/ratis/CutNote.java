@@ -52,17 +52,24 @@ record CutNote(long term, Cause cause, Set<MemberId> without) {
     return last.term() > term;
   }
 
-  /** Whether a log that now ends here may have had committed entries with greater indexes. */
+  /**
+   * Whether a log that now ends here may have had committed entries with greater indexes. After
+   * damage it may, until the log has an entry of a later term than the cut. An accepted loss always
+   * counts, and a torn end never does.
+   */
   boolean hidesEnd(LogPosition last) {
     return cause == Cause.ACCEPTED || (cause == Cause.DAMAGED && !isOvercomeBy(last));
   }
 
   /**
    * Whether the member may help to elect a candidate, which may be the member itself. A candidate
-   * whose log ends in a later term than the cut is always admitted. Any other candidate must have
-   * the best log of all members, because then it has each committed entry that any member still
-   * has. After damage, this second way is open only once an operator has accepted the possible
-   * loss.
+   * whose log ends in a later term than the cut is always admitted.
+   *
+   * <p>Any other candidate must have the best log of all members, because then it has each
+   * committed entry that any member still has. So each other member, except those in {@code
+   * without}, must have said where its log ends, and that end must not be after the candidate's.
+   * This second way is closed if the group has no other member. After damage, it is open only once
+   * an operator has accepted the possible loss, which changes the cause to {@code ACCEPTED}.
    *
    * @param candidate where the candidate's log ends
    * @param others the other members

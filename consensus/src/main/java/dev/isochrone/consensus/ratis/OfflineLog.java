@@ -100,8 +100,13 @@ public final class OfflineLog {
 
   /**
    * How far the log may have reached before any damage. That is its {@link #end}, or the last
-   * possible index in the member's term if damage hides the end. A torn end counts as hiding
-   * nothing, because a snapshot of a running disk can have one.
+   * possible index in the member's term if damage hides the end. Damage does so if the last segment
+   * has a damaged end, or if the note of an earlier cut says that entries may be missing.
+   *
+   * <p>The controllers recognise older disks by comparing this position with the one that the node
+   * had reached. The high position keeps them from taking a damaged log for an older disk. A torn
+   * end counts as hiding nothing, because a snapshot of a running disk can have one, and such a
+   * snapshot must be recognised as older.
    */
   public LogPosition reached() throws IOException {
     LogPosition end = end();

@@ -63,6 +63,11 @@ final class TruncationGuard implements ServerInterceptor {
     };
   }
 
+  /**
+   * Whether this member's log has an entry with the index of one of the request's entries, but of
+   * another term. Raft then removes that entry and all later ones. Call it before Ratis gets the
+   * request, because the log in memory has the new entries afterwards.
+   */
   private static boolean isReplacing(AppendEntriesRequestProto append, RaftServer.Division member) {
     if (!member.getInfo().isAlive()) {
       return false;
@@ -78,6 +83,12 @@ final class TruncationGuard implements ServerInterceptor {
     return false;
   }
 
+  /**
+   * Blocks until the stream has answered all its requests with entries, the stream is closed, or
+   * the member has stopped. A timeout does not end the wait, because that would let the other
+   * requests in while the flush index is wrong. It fails the member instead, and the wait ends once
+   * that has stopped.
+   */
   private static void awaitAnswers(CountingCall<?, ?> call, RaftServer.Division member) {
     Timestamp began = Timestamp.currentTime();
     try {

@@ -133,7 +133,9 @@ record NodeChanges(RegionDirectoryState state) {
 
   /**
    * Records how far the Raft logs on the nodes' disks reach, by node and partition. A recorded
-   * position only rises. Ignores logs of partitions that the node does not hold.
+   * position only rises, so that a node that later starts with shorter logs is recognised as having
+   * older disks. Ignores logs of partitions that the node does not hold. It does not raise the
+   * directory's version.
    */
   private RegionDirectoryState record(SortedMap<NodeId, SortedMap<Integer, LogPosition>> reported) {
     SortedMap<NodeId, SortedMap<Integer, LogPosition>> next = new TreeMap<>(state.logs());

@@ -109,6 +109,12 @@ public final class PartitionMerges {
     return stage(state, child).map(stage -> new PartitionMerge(child.id(), target.id(), stage));
   }
 
+  /**
+   * The stage of a child's merge; empty if it is not merging. It is {@code COPYING} both while the
+   * target copies rows that the child still serves, which the directory notes as a copy, and after
+   * the child has given up its slots ({@code isMerging}). Before that, a move of the child's log
+   * that is marked as being for the merge means {@code MOVING}.
+   */
   private static Optional<PartitionMerge.Stage> stage(
       RegionDirectoryState state, PartitionEntry child) {
     if (child.isMerged()) {

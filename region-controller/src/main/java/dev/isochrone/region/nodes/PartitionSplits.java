@@ -110,9 +110,12 @@ public final class PartitionSplits {
   }
 
   /**
-   * Whether the split that made this child is still running. During its copy, the child is only
-   * planned, and has the next free id. During its hand-over, it is the last entry, and its log or
-   * its parent's has a move.
+   * Whether the split that made this child is still running.
+   *
+   * <p>While any rows are copied, the only split that can be running is the one of that copy. Its
+   * child is only planned, and has the next free id. During its hand-over, the child is the last
+   * entry, and its log or its parent's has a move. A last entry without slots is merging or has
+   * merged, so its split has ended.
    */
   private static boolean isUnderWay(RegionDirectoryState state, PartitionEntry child) {
     Layout layout = state.layout().orElseThrow();

@@ -85,7 +85,14 @@ final class FetchedDirectoryFile {
     }
   }
 
-  /** The messages of the file. A crash can tear only the last change, which the node never used. */
+  /**
+   * The messages of the file. A crash can tear only the last change, which the node never used, so
+   * an unreadable change is normally dropped, with all bytes after it.
+   *
+   * <p>But if the file ends with an intact change, the unreadable one lies before that change, and
+   * is damaged rather than torn. This method then throws. It finds the last change by the length in
+   * the file's last four bytes, which is arbitrary after a tear.
+   */
   private static List<Bytes> split(Bytes content) throws FormatException {
     ByteReader in = new ByteReader(content);
     List<Bytes> messages = new ArrayList<>(List.of(readRecord(content, in)));
@@ -116,6 +123,7 @@ final class FetchedDirectoryFile {
 
   /** Replaces the file durably. */
   void save(FetchedDirectory directory) throws IOException {
+    // `saved` stays empty if the write fails, so that the next append writes the whole file.
     saved = Optional.empty();
     Bytes whole = encode(FetchedDirectoryWire.toProto(directory));
     DurableFile.replace(file, whole.shared());

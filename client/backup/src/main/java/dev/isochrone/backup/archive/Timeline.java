@@ -36,6 +36,9 @@ public final class Timeline {
 
   public Timeline(SavedHistory history, Catalog newest) {
     doubts = Multimaps.index(history.doubts(), SavedHistory.Doubt::tableId);
+    // While the loop goes back in time, `tables` has the tables that were in use just after the
+    // current change, and `ends` has the time of each table's next change. `begin` records a period
+    // from a given time up to that next change, or up to MAX if there is none.
     Map<Integer, TableSpec> tables = new TreeMap<>(newest.directory().sqlTables().inUseById());
     Map<Integer, HlcTimestamp> ends = new HashMap<>();
     BiConsumer<TableSpec, HlcTimestamp> begin =

@@ -59,6 +59,15 @@ final class NamedErasures {
     this.cluster = cluster;
   }
 
+  /**
+   * Adds the record of one erasure.
+   *
+   * <p>An erasure in the backup's own cluster, the source, gets the catalog that was last read
+   * before it. It also gets the next catalog, if the tables may have changed before the erasure.
+   * The directory of the target {@code cluster} counts too ({@code isRecent}) if the erasure
+   * happened in that cluster, and no catalog can cover it: the target is not the source, or the
+   * erasure is after the last reading of a catalog.
+   */
   void add(ClusterId erasedIn, TableName name, long components, Key digest, HlcTimestamp time)
       throws IOException {
     Manifest manifest = backup.manifest();
@@ -111,6 +120,10 @@ final class NamedErasures {
   /**
    * The definitions that a saved table had when a group's erasures may have happened in it. They
    * give the key columns of the erased prefixes. Empty if the group concerns other tables.
+   *
+   * <p>It looks up the group's name in each directory that may have been in force, and keeps the
+   * tables that continue the saved one. If only some of them do, the name has changed hands at
+   * about that time. The erasures then apply, and a note says so.
    */
   private List<TableSpec> formsOf(TableSpec saved, Group group, Consumer<String> notes) {
     List<Directory> around =
@@ -129,7 +142,9 @@ final class NamedErasures {
                     .stream())
             .toList();
     if (forms.isEmpty()) {
-      // A table may have been restored, erased and dropped without appearing in any catalog.
+      // A table may have been restored, erased and dropped without appearing in any catalog. That
+      // is possible if no directory has the name, or if the erasure was in another cluster, of
+      // which there are no catalogs. The erasure then applies to a saved table of the same name.
       boolean isUnseen = around.isEmpty() || group.around.isEmpty();
       return isUnseen && saved.name().equals(group.name) ? List.of(saved) : List.of();
     } else if (forms.size() < around.size()) {
@@ -140,7 +155,20 @@ final class NamedErasures {
     return forms;
   }
 
-  /** Whether a table is the saved one, or may have been restored to take its place. */
+  /**
+   * Whether the table {@code named} of this directory is the saved one, or may have been restored
+   * to take its place. The first case that applies decides:
+   *
+   * <ol>
+   * <li>The directory is of the source cluster, and has the saved table. Then only that table
+   * counts. It is known by its first id, which loads don't change.
+   * <li>{@code named} is marked as restored. Then both must have the same root, the original table
+   * from which restored copies descend.
+   * <li>The saved table has a definition of SQL. Then both must have the same definition id, a
+   * random number that survives restores and renames.
+   * <li>Otherwise both must have the same name.
+   * </ol>
+   */
   private boolean continues(TableSpec named, TableSpec saved, Directory directory) {
     ClusterId id = directory.cluster().id();
     if (id.equals(source) && directory.tableByFirstId(saved.firstId()).isPresent()) {

@@ -76,6 +76,8 @@ public record RegionMap(Map<Region, Region> successors) {
               rekey(byLocation.regions(), (one, other) -> one));
       case HomeRule.ByRegionColumn byColumn -> {
         SortedMap<String, Region> homes = new TreeMap<>();
+        // Maps each name that a key can have to its home. The names are those of the allowed
+        // regions and of the replaced ones, as far as the resulting home is allowed.
         Sets.union(allowed, successors.keySet()).stream()
             .filter(named -> allowed.contains(of(named)))
             .forEach(named -> homes.put(named.name(), of(named)));

@@ -67,6 +67,8 @@ record Comparisons(ExprBinder exprs) {
     // (a, ...) <= (b, ...) becomes: a < b OR (a = b AND the same comparison of the remaining
     // fields).
     Scalar rest = compare(left.subList(1, left.size()), symbol, right.subList(1, right.size()));
+    // The first field of each side is used twice. `share` computes it only once, unless it is small
+    // and has no effects.
     return exprs.share(
         left.get(0),
         a ->

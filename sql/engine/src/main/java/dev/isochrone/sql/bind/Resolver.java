@@ -107,6 +107,8 @@ public record Resolver(Library library, Context context, List<String> searchPath
           .at(name.at());
     }
     Collation collation = collation(name).orElseThrow(() -> undefinedCollation(name).at(name.at()));
+    // The context has no default collation during an upgrade, while all text has the collation C.
+    // Only C and its synonym POSIX are accepted then, and they change nothing.
     if (context.collation().isPresent()) {
       return type.withCollation(Optional.of(collation.with(Collation.Derivation.EXPLICIT)));
     } else if (!collation.isAscii()) {
@@ -157,6 +159,8 @@ public record Resolver(Library library, Context context, List<String> searchPath
                       ? SqlException.notSupported(
                           "the row type of a table that was not created in SQL")
                       : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
+      // The row type of a relation would reveal its columns, so the session must be allowed to see
+      // that relation.
       if (type.isComposite()
           && context
               .schema()
@@ -214,6 +218,10 @@ public record Resolver(Library library, Context context, List<String> searchPath
     return type.isUserDefined() ? type : type.withoutModifier().withoutCollation();
   }
 
+  /**
+   * Looks in the name's schema if it has one. Otherwise it looks in {@code pg_catalog} first, and
+   * then along the search path.
+   */
   private <T> Optional<T> search(QualifiedName name, Function<String, Optional<T>> inSchema) {
     if (name.schema().isPresent()) {
       return inSchema.apply(name.schema().get());

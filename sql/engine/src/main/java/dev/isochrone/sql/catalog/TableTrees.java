@@ -58,8 +58,17 @@ final class TableTrees {
                     .filter(Reference::isMandatory)
                     .map(key -> key.child().oid())
                     .toList());
-    // The criteria, from the weightiest. A key gives a home if the child already takes its home
-    // from it, by home_of. A key is mandatory if each child must have a parent.
+    // The criteria, from the weightiest; true and greater numbers are stronger:
+    //   1. The child already takes its home from this key, by home_of.
+    //   2. The key is mandatory, so each child must have a parent, and the parent is in
+    //      `belowTenants`: the tenants' table, or a table that mandatory keys tie to it.
+    //   3. The key is mandatory, and the parent is not global.
+    //   4. The key cascades.
+    //   5. Its column is NOT NULL.
+    //   6. Many keys lead to the parent, or to one of its parents (`weight`).
+    //   7. Many keys lead to the parent itself.
+    //   8. The parent has foreign keys of its own.
+    //   9. The application writes the parent.
     Comparator<Reference> strength =
         Comparator.comparing(Reference::givesHome)
             .thenComparing(key -> key.isMandatory() && belowTenants.contains(key.parent().oid()))
@@ -71,6 +80,7 @@ final class TableTrees {
             .thenComparing(key -> outgoing.containsKey(key.parent().oid()))
             .thenComparing(key -> isWritten.test(key.parent()));
     for (Reference key : keys.stream().sorted(strength.reversed()).toList()) {
+      // If the child is the root of the parent's tree, the key would close a cycle.
       if (canGiveHomes(key)
           && key.child().oid() != tenants
           && rootOf(key.parent()) != key.child().oid()) {
@@ -85,6 +95,8 @@ final class TableTrees {
         sharedRoots.add(to);
       }
     }
+    // All trees to which the tenants' tree refers are shared, whatever their size. The tenants'
+    // tree itself never is.
     sharedRoots.addAll(
         reachable(
             tenants,

@@ -103,6 +103,7 @@ record DatabaseOptions(
       return collation(Map.of("locale", locales.getOrDefault("builtin_locale", both)));
     }
     boolean isIcu = AddOns.isIcu(locales.getOrDefault("locale_provider", "libc"));
+    // ICU_LOCALE needs the provider icu. That provider needs ICU_LOCALE, or LOCALE in its place.
     if (isIcu != locales.containsKey("icu_locale") && !(isIcu && locales.containsKey("locale"))) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "ICU_LOCALE and LOCALE_PROVIDER icu need each other");
@@ -119,6 +120,8 @@ record DatabaseOptions(
                 locales.getOrDefault("lc_ctype", both),
                 /* isIcu= */ false,
                 /* isDeterministic= */ true);
+    // A bytewise order sorts by code points. There are two such collations: C, in which only ASCII
+    // letters have cases, and UNICODE, which knows the cases of all letters.
     if (order.isBytewise()) {
       return cases.isAscii() ? Collation.C : Collation.UNICODE;
     } else if (cases.isAscii()) {

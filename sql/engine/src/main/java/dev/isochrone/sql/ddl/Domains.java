@@ -120,6 +120,10 @@ final class Domains {
     };
   }
 
+  /**
+   * The domain's definition without this check and its comment. A definition stores the comment of
+   * a check under the check's negated number.
+   */
   static ObjectDefinition without(SqlObject domain, Part check) {
     return domain
         .definition()
@@ -175,6 +179,7 @@ final class Domains {
     editor.run(edit -> edit.change(table, each -> each.without(check)));
   }
 
+  /** Whether the type is this domain, or a domain that is based on it, directly or not. */
   private static boolean isOf(Type type, SqlObject domain) {
     return type.domain()
         .filter(own -> own.oid() == domain.oid() || isOf(own.base(), domain))

@@ -75,12 +75,22 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
   }
 
   /**
-   * The regions of the rows that a scan reads. It is this region alone if the transaction reads the
-   * local copy, and all homes if nothing narrows the scan.
+   * The regions of the rows that a scan reads. The first case that applies decides:
    *
-   * <p>An index path {@code namesHomes} if it reads only the homes that the conditions allow. A
-   * scan {@code isConfined} if its rows have homes by their values, and it reads only some of these
-   * homes. A path {@code isSpread} if its equalities lack a part of the partition key.
+   * <ol>
+   * <li>The transaction reads the local copy: the gateway's region.
+   * <li>The table is global: the near home.
+   * <li>The table has homes by row, and the statement does not name them. If the scan still asks
+   * only some homes, for example because it searches for a unique value or a parent, the result is
+   * that of {@code searched}. Otherwise it is all homes.
+   * <li>One of the index paths that the scan tries first does not keep to the homes that the
+   * conditions allow ({@code namesHomes}): all homes.
+   * <li>Otherwise the homes follow from the statement's values. They are all homes if nothing
+   * narrows the scan.
+   * </ol>
+   *
+   * <p>A scan {@code isConfined} if its rows have homes by their values, and it reads only some of
+   * these homes. A path {@code isSpread} if its equalities lack a part of the partition key.
    */
   Set<Region> of(TableScan scan) {
     Table table = scan.table();
@@ -98,6 +108,8 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     } else if (!staysInHomes) {
       return all(table);
     }
+    // In a table without a locality, a path with the whole partition key gives the exact homes, if
+    // its values can be computed now. Otherwise the scan's conditions on the home column decide.
     Set<Region> homes =
         scan.path()
             .filter(path ->
@@ -128,6 +140,8 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
       return rows;
     }
     TableSpec entries = index.entries().spec();
+    // `prefixMin` is 0 if the hidden table's home rule uses none of the index's columns.
+    // `sharesHomes` says that each entry has the home of its row, which ends when rows move.
     return (index.prefixMin() > 0 && store().sharesHomes(entries, index.spec()))
         ? rows
         : store().homes(entries, Optional.empty());

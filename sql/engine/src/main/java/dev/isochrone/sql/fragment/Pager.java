@@ -31,10 +31,13 @@ final class Pager implements Batches.Source {
   private final Partition partition;
   private final BooleanSupplier isFull;
 
-  /** How many of the first row's results earlier pages have had. */
+  /**
+   * How many of the first row's results earlier pages have returned, because the last of them was
+   * cut in that row. It becomes 0 as soon as this page moves on to another row.
+   */
   private long skip;
 
-  /** The results of the current row so far. */
+  /** The results of the current row so far, including the skipped ones. */
   private long results;
 
   private List<RowBytes> batch = List.of();
@@ -51,6 +54,11 @@ final class Pager implements Batches.Source {
     this.isFull = isFull;
   }
 
+  /**
+   * Takes the next batch from the partition; an empty one ends the page. The first batch is read
+   * even if the page counts as full, so that each page makes progress. All rows of the batch count
+   * as read, unless {@code moveTo} then names an earlier row as the current one.
+   */
   @Override
   public List<RowBytes> next() {
     skip = hasBegun ? 0 : skip;
@@ -73,6 +81,11 @@ final class Pager implements Batches.Source {
     return isFull.getAsBoolean() || partition.isLate();
   }
 
+  /**
+   * Leaves the current row to the gateway, which must skip the results that were returned already.
+   * These are {@code results}, or {@code skip} if this page has not got past the results of earlier
+   * pages.
+   */
   @Override
   public void defer() {
     deferred = new DeferredRow(batch.get(current), Math.max(skip, results));
@@ -98,8 +111,9 @@ final class Pager implements Batches.Source {
     }
     return () -> {
       while (!isCut && deferred == null && advance(all)) {
-        // A page is cut only after it has returned a result of this row, so each page makes
-        // progress.
+        // `all` has produced a further result. If the page is full, it is cut before that result,
+        // and the next page computes the result again. A page is cut only after it has returned a
+        // result of this row (results > skip), so each page makes progress.
         isCut = results > skip && isFull.getAsBoolean();
         if (!isCut && ++results > skip) {
           return true;

@@ -67,8 +67,10 @@ public record JoinConditions(
    * conditions of each branch. A branch excludes the earlier ones, so no pair of rows is found
    * twice: {@code p OR q} gives {@code p}, and {@code q AND NOT coalesce(p, false)}.
    *
-   * <p>Returns no branches unless an {@code OR} has a branch with keys, and no branch that would
-   * test all pairs.
+   * <p>It splits the first {@code OR} that has a branch with keys, no branch that would test all
+   * pairs, and at most {@code BRANCHES_MAX} branches. It returns no branches if there is no such
+   * {@code OR}. Nor does it if any condition is volatile, because the branches repeat conditions,
+   * and a repetition could have another result.
    */
   public static List<List<Scalar>> branches(List<Scalar> conditions, Collection<ValueSlot> own) {
     for (Scalar or : of(conditions, own).rest) {
@@ -95,10 +97,18 @@ public record JoinConditions(
     return List.of();
   }
 
+  /**
+   * Whether the partners of an outer row can be looked up: by an equality, or by the elements of an
+   * array, as in {@code b.id = ANY (a.refs)}.
+   */
   private boolean hasKeys(Collection<ValueSlot> own) {
     return !keys.isEmpty() || rest.stream().anyMatch(each -> isInOuterArray(each, own));
   }
 
+  /**
+   * Whether there is no key, but a condition on both sides, which each pair of rows must be tested
+   * for. A condition on only one side needs no such test.
+   */
   private boolean testsAllPairs(Collection<ValueSlot> own) {
     return !hasKeys(own) && rest.stream().anyMatch(each -> Scalars.readsAny(each, own));
   }

@@ -67,6 +67,8 @@ public record Probe(
   @Override
   public Cursor open(Execution run) {
     Tables tables = run.once(this, Tables::new);
+    // The narrow table has only the partners of the keys that `prefetch` saw. For another key it
+    // would wrongly find none.
     boolean isNarrow =
         tables.whole == null
             && tables.narrow != null
@@ -117,6 +119,7 @@ public record Probe(
           bytes += ValueCodec.writeRow(new ByteWriter(), row).toBytes().length();
         }
       }
+      // No narrow table is built then, so the first search builds the whole one.
       if (bytes > FILTER_BYTES_MAX) {
         tables.narrowKeys.clear();
         return false;
@@ -131,6 +134,11 @@ public record Probe(
     return false;
   }
 
+  /**
+   * The key filter for one key: its value is among those that the outer rows have at that position.
+   * With several keys, the filters also pass combinations that no outer row has, which does no
+   * harm.
+   */
   private Scalar isAmong(int position, List<@Nullable Object[]> wanted) {
     Type type = keys.get(position).type();
     return new Quantified(

@@ -63,6 +63,15 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     return ahead;
   }
 
+  /**
+   * Adds a {@code ReadAhead} if the inner node's first leaf can use batches: it is a {@code
+   * KeyLookup}, or a {@code Probe} that may filter its scan by the outer keys, and its expressions
+   * have no correlated subquery.
+   *
+   * <p>It adds none for a {@code KeyLookup} whose outer side gets only one row by its key, because
+   * there is nothing to batch. Nor does it for a volatile outer side, because reading ahead would
+   * evaluate that side for rows that the query may never take.
+   */
   private static Node of(Node outer, Node inner, List<Scalar> guards) {
     Node leaf = firstLeaf(inner);
     boolean gains =
@@ -117,6 +126,11 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
           Math.min(prefetcher.firstBatchRows(run), OrderedRead.rowsExpected(input, run));
     }
 
+    /**
+     * Replays the batch, and then reads the next one, or passes rows through if the prefetcher
+     * wants no more. Replaying overwrites the input's slots. So the batch's last row is loaded
+     * again before the input continues, which may rely on the values that it has put there.
+     */
     @Override
     public boolean next() {
       if (replay.next()) {
@@ -130,6 +144,10 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
       return batchRows == 0 ? source.next() : fill();
     }
 
+    /**
+     * Whether the batch may grow. Only a {@code Probe} asks for more than {@code BATCH_ROWS_MAX}
+     * rows, and so gets the larger limit.
+     */
     private boolean hasRoom(Memory.Account memory) {
       return memory.bytes() < BATCH_BYTES_MAX
           || (batchRows > Prefetcher.BATCH_ROWS_MAX

@@ -138,6 +138,8 @@ public abstract class RowIndex {
 
     /** Where the table has a hash, or would have it. */
     private int placeOf(int hash) {
+      // The multiplication by SPREAD mixes the hash. Multiplying by the table's length and keeping
+      // the high half then maps it to a place, without a division.
       int at =
           (int)
               ((Integer.toUnsignedLong(hash * HashTable.SPREAD) * places.length) >>> Integer.SIZE);
@@ -147,6 +149,9 @@ public abstract class RowIndex {
       return at;
     }
 
+    /**
+     * The low half of a place without {@code HAS_MORE}: a link, or the only row's address plus one.
+     */
     private static int linkIn(long place) {
       return (int) (place & (HAS_MORE - 1));
     }
@@ -177,6 +182,7 @@ public abstract class RowIndex {
 
         @Override
         public Bytes next() {
+          // For a hash with only one row, this is the row's address, and otherwise its position.
           int row = link - 1;
           boolean isOnly = (place & HAS_MORE) == 0;
           link = isOnly ? 0 : links[row];

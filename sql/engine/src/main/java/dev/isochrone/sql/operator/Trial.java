@@ -103,12 +103,20 @@ final class Trial {
 
   /**
    * Guesses whether a trial that has not ended is cheaper than a scan, usually by the table's
-   * sample.
+   * sample. It wins without the sample in these cases:
    *
-   * <p>The range of an index wins if there is no sample, or if a scan would widen what the commit
-   * validates. A path counts as a range if at least one end has a value, and its rows are not
-   * spread over all partitions. An index of a multi-master table always wins, because its replicas
-   * scan by themselves if that is cheaper.
+   * <ul>
+   * <li>It has no rival, and {@code enable_seqscan} is off, or a scan would have to parse the text
+   * of each row.
+   * <li>It reads an index of a multi-master table ({@code isPerCopy}), whose replicas scan by
+   * themselves if that is cheaper.
+   * <li>It is a range of an index, and the commit validates the transaction's reads. A scan would
+   * widen what the commit validates to rows outside that range.
+   * <li>It is a range of an index, and there is no sample.
+   * </ul>
+   *
+   * <p>A path counts as a range if at least one end has a value, and its rows are not spread over
+   * all partitions.
    */
   private boolean seemsNarrow() {
     if (needsScan) {
@@ -135,6 +143,10 @@ final class Trial {
             each -> each.operator().equals("@@") && path.index().columns().get(each.key()) < 0);
   }
 
+  /**
+   * Whether the sample predicts that getting the trial's rows one by one is cheaper than a scan, or
+   * that there are only a few hundred of them. False if the rival matches fewer rows.
+   */
   private boolean hasFewMatches(Sample sample) {
     var matcher = lookups.stream().map(LookupRanges::matcher).reduce(Predicate::or).orElseThrow();
     long matches = sample.rows().stream().filter(matcher).count();
@@ -163,6 +175,11 @@ final class Trial {
                     find(i), row -> Iterables.indexOf(matchers, each -> each.test(row)) == i)));
   }
 
+  /**
+   * The rows of one lookup. If an inverted index can't narrow the search, this notes {@code
+   * needsScan}, so that the trial loses. It still returns all rows then, in case the trial has won
+   * already.
+   */
   private Iterator<@Nullable Object[]> find(int position) {
     Lookup lookup = lookups.get(position);
     if (lookup.index().isInverted()) {

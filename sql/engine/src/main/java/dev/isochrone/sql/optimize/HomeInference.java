@@ -48,9 +48,13 @@ final class HomeInference {
    * its parent. If two columns must be equal, and both name rows of the same unique index, their
    * scans have the same homes.
    *
+   * <p>That fails if the named row may be absent for both columns. Two children of a missing parent
+   * have equal references, but can be in different homes. If one of the two needs the row to exist,
+   * both are in its home.
+   *
    * @param index the OID of the unique index that has the value
-   * @param mayBeAbsent whether the named row may be missing, so that its children have several
-   * homes
+   * @param mayBeAbsent whether the named row may be missing, because the foreign key to it is
+   * deferrable. Its children can then have several homes
    */
   private record Tie(TableScan scan, int index, boolean mayBeAbsent) {
     boolean sharesHomeWith(Tie other) {
@@ -97,6 +101,12 @@ final class HomeInference {
     }
   }
 
+  /**
+   * Collects the equalities, and the scans that need homes. A scan needs none if its own conditions
+   * already limit its home column ({@code homeValues}), if its table is global, or if the table has
+   * no home column. The conditions of a scan's row security policies ({@code restrictions}) count
+   * as equalities too.
+   */
   private void visit(Node node) {
     context.checkCancelled();
     node.inputs().forEach(this::visit);
@@ -129,6 +139,11 @@ final class HomeInference {
                 new Tie(scan, key.parentIndex().oid(), key.key().deferral().isDeferrable())));
   }
 
+  /**
+   * The indexes in which a value names at most one row at any moment, and so one home. They are
+   * unique, not deferrable, and plain: without an expression or a predicate. Empty unless the table
+   * has homes by row.
+   */
   private static Stream<Index> uniqueIndexes(TableScan scan) {
     return scan.table().indexes().stream()
         .filter(index ->

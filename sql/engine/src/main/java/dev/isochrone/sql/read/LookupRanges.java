@@ -38,7 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class LookupRanges {
   private LookupRanges() {}
 
-  /** Ranges with at least the rows of a lookup. */
+  /**
+   * Ranges with at least the rows of a lookup. Keys have a limited length. A prefix that is too
+   * long matches no key, so its range is dropped. A bound of the table's key that is too long is
+   * left out, which only widens its range.
+   */
   public static List<ScanRange> of(Lookup lookup) {
     Index index = lookup.index();
     List<ScanRange> ranges =
@@ -55,8 +59,9 @@ public final class LookupRanges {
             .filter(range -> range.prefix().stream().allMatch(KeyValues::fits))
             .distinct()
             .toList();
-    // A bound can be too long for a key. Without it, ranges of entries could overlap, so the whole
-    // index is read instead.
+    // Only a range of entries can still have a bound that is too long for a key. Leaving that bound
+    // out could make ranges overlap, because the ranges for different prefixes of the lookup may
+    // differ only in their bounds. So the whole index is read instead.
     return ranges.stream().allMatch(range -> storable(range).equals(range))
         ? ranges
         : List.of(ScanRange.ALL);
@@ -107,6 +112,11 @@ public final class LookupRanges {
 
   /**
    * The range of the table's keys for one prefix and the lookup's bounds; empty if no key is in it.
+   *
+   * <p>A range includes its start and excludes its end. So an exclusive lower bound and an
+   * inclusive upper bound become the edge after their rows: for integers, {@code b > 5} starts at
+   * 6, and {@code b <= 9} ends at 10. An upper bound without an edge lies after all keys of the
+   * prefix, and so limits nothing.
    */
   private static Optional<ScanRange> ofKey(Lookup lookup, List<Object> prefix) {
     Optional<Bound> lower = lookup.from().filter(bound -> !bound.values().isEmpty());
@@ -140,6 +150,8 @@ public final class LookupRanges {
       return Optional.of(key);
     }
     List<KeyPart> parts = new ArrayList<>(key.parts());
+    // Increments the last component. If that has its greatest value already, it is dropped, and the
+    // one before it is incremented, as in a carry. The prefix must not change.
     while (parts.size() > prefix.size()) {
       KeyPart next = successor(parts.remove(parts.size() - 1));
       if (next != null) {

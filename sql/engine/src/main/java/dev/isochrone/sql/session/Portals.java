@@ -56,8 +56,8 @@ final class Portals {
   void settle(Budget budget) {
     long before = keptBytes;
     recount();
-    // The budget reserves what the session keeps now, which includes keptBytes. So nothing more is
-    // asked for: 0.
+    // tryKeep(n) reserves all that the session keeps now, and n bytes more. What the session keeps
+    // includes the new keptBytes already, so the argument is 0.
     if (keptBytes > before && !budget.tryKeep(0)) {
       drain();
       recount();

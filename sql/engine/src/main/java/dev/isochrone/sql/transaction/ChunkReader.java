@@ -131,6 +131,8 @@ public final class ChunkReader {
       ByteBuffer value = ByteBuffer.allocate(reference.length());
       for (List<Key> keys : Lists.partition(reference.keys(row), CHUNKS_PER_GET)) {
         for (Optional<Document> chunk : source.apply(keys)) {
+          // The chunk is unusable if it is missing, belongs to another version of the value, or has
+          // the wrong length. Only the last chunk is shorter than Chunks.BYTES.
           Bytes part = chunk.flatMap(reference::bytesIn).orElse(null);
           if (part == null || part.length() != Math.min(Chunks.BYTES, value.remaining())) {
             return Optional.empty();

@@ -95,6 +95,14 @@ public final class RowChecks {
     check(before, row, context, /* isUsersWrite= */ true);
   }
 
+  /**
+   * Tests {@code NOT NULL} for all columns, and domains and checks for the columns that differ from
+   * {@code before}. For a new row, all columns differ.
+   *
+   * @param isUsersWrite whether to also test each {@code NOT VALID} check whose columns are
+   * unchanged. The old row may violate such a check, because existing rows were never tested
+   * against it
+   */
   private void check(
       @Nullable Object @Nullable [] before,
       @Nullable Object[] row,
@@ -159,7 +167,9 @@ public final class RowChecks {
       }
       Optional.ofNullable(domains.get(position)).ifPresent(domain -> domain.check(value, context));
     } catch (SqlException e) {
-      // The cause may quote the value, and undrops log their errors.
+      // An error of the classes 22 (data exception) and 23 (constraint violation) is replaced,
+      // because its message may quote the value, and undrops log their errors. Other errors say
+      // nothing about the value, and pass as they are.
       throw !e.state().code().matches("2[23]...")
           ? e
           : SqlState.CHECK_VIOLATION.error(

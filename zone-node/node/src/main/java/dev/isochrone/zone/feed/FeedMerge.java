@@ -92,6 +92,8 @@ record FeedMerge(
 
     SortedMap<Origin, FeedPosition> next = new TreeMap<>(from);
     reaches.forEach((origin, reach) -> next.merge(origin, reach.position(), FeedPosition::max));
+    // The page is exact if the least bound divides no changes of one time, and no region's position
+    // is beyond that bound.
     FeedPosition least = leastBound(reaches);
     boolean isExact =
         least.isEndOfTime() && next.values().stream().noneMatch(it -> it.isAfter(least));
@@ -110,9 +112,15 @@ record FeedMerge(
   }
 
   /**
-   * Keeps the changes of a moved row in order. If a change replaces a version that another region
-   * wrote, and that version is neither read nor due yet, the reach of the change's own region is
-   * lowered to just before the change.
+   * Keeps the changes of a moved row in order. Suppose that eu-west writes a row, the row moves,
+   * and us-east overwrites it. The changes of us-east may be due earlier than those of eu-west, and
+   * the consumer would then end with the older version.
+   *
+   * <p>So if a change replaces a version that another region wrote, and that version is neither
+   * read ({@code from}) nor due ({@code bound}) yet, the reach of the change's own region is
+   * lowered to just before the change. This needs both a position and a reach for the other region;
+   * without them, nothing waits. The changes ascend by time, so a change that is held back also
+   * holds back those that replace it.
    */
   private static void waitForOldHomes(
       List<StoredChange> all, Map<Origin, FeedPosition> from, Map<Origin, Reach> reaches) {

@@ -49,6 +49,8 @@ record LocatedScan(
     // cheaper.
     StoredKeyRange keys =
         place.partitionKey().isPresent() ? place.keys() : request.range().byTuple(table.id());
+    // A range from `byTuple` compares keys without their slots, so `firstSlot()` matters only
+    // within a partition key.
     return request
         .resume()
         .flatMap(ResumeToken::afterKey)

@@ -48,9 +48,13 @@ public final class PatchRecovery implements AutoCloseable {
   }
 
   /**
-   * Refuses a commit that patches tables whose residency domains overlap only in part. One node
-   * must be able to apply all its patches. If the regions that both domains share were lost, all
-   * rows would still exist, but no such node.
+   * Refuses a commit that patches tables whose residency domains overlap only in part. If the
+   * gateway fails, one node must be able to apply all the commit's patches, so it must be in all
+   * their domains.
+   *
+   * <p>Suppose that the domains are (A, B) and (B, C), and region B is lost. All rows still exist,
+   * in A and C, but no node may read both patches. If one domain contains the other, each region of
+   * the smaller one can.
    */
   static void checkPossible(StoreContext context, List<TableSpec> patched) {
     Directory directory = context.directory();
@@ -137,6 +141,11 @@ public final class PatchRecovery implements AutoCloseable {
                 : directory.mayHold(patch.target(), here));
   }
 
+  /**
+   * Applies the patches, after this node has taken the commit over. It checks again that it may
+   * read them, because {@code run} skips that check for sealed tables. A failover can break the
+   * seal meanwhile, and the patch must then be applied again.
+   */
   private void apply(String id, List<PatchTable> patches, Waiter waiter) {
     if (!patches.stream()
         .allMatch(patch -> canRead(patch, waiter))) { // A failover has broken the seal.

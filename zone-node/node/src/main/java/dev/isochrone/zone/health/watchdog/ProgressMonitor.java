@@ -97,6 +97,10 @@ final class ProgressMonitor {
   /**
    * What a leader without progress waits for, in words, if it has done its part; empty if the fault
    * may be its own.
+   *
+   * <p>If committed entries are not applied, only a flush of the store that is not overdue excuses
+   * the leader. Otherwise it is excused if its own disk has entries that are not committed, because
+   * only the followers' acknowledgements are missing then.
    */
   private static Optional<String> findAwaited(ProgressSample sample) {
     MemberStatus status = sample.memberStatus();

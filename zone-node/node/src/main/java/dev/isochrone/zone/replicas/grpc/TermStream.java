@@ -72,6 +72,7 @@ final class TermStream {
       }
       stream.open();
     }
+    // The stream is null again if the call has ended during open().
     if (stream != null) {
       stream.ask(answer);
     }
@@ -127,6 +128,8 @@ final class TermStream {
           return;
         }
       }
+      // Answers come in order, so queries with lower numbers will get none. An answer to a query
+      // that was dropped from the queue matches nothing, and is ignored.
       while (!unanswered.isEmpty() && unanswered.element().number() < answer.getNumber()) {
         unanswered.remove();
       }

@@ -79,7 +79,15 @@ final class ReadSources {
     }
   }
 
-  /** Waits until no cut can revert what it has read outside the regions of its participants. */
+  /**
+   * Waits until no cut can revert what the transaction has read outside the regions of its
+   * participants. It first refuses the commit if a failover since the first read has reverted a
+   * read in any region, or has yet to decide its cut.
+   *
+   * <p>A read needs no wait here in three cases. Its region is a participant, which the commit
+   * covers in other ways. Or its region is failed over, so that the cut is known, and has kept the
+   * rows. Or the region's standbys have already confirmed that time to this node.
+   */
   Step<?> awaitSafe(Routes routes, Set<Origin> participants, TimeLimit deadline)
       throws RefusedException {
     SortedMap<Origin, HlcTimestamp> unsafe = new TreeMap<>();

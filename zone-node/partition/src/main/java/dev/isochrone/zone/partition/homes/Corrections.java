@@ -75,7 +75,13 @@ public record Corrections(Region failed, Ownership heir, PartitionStore store) {
 
   /**
    * Whether the row is at home here, and the failed region wrote this version before it lost the
-   * row in a failover, as opposed to a planned move.
+   * row in a failover.
+   *
+   * <p>{@code lostAt} is the home version at which the failed region lost the row, or 0 if it never
+   * was the row's home. A version with a lower home epoch was written before that. {@code isForced}
+   * holds if the region's open failover happened at {@code lostAt} or later. The heir then serves
+   * the row without waiting for the failed region's last writes, so it may lack some. A planned
+   * move without a failover waits for these writes, and needs no correction.
    */
   private boolean isInherited(Home home, Version version) {
     int lostAt = home.former().getOrDefault(failed, 0);

@@ -36,6 +36,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * </ol>
  */
 public final class JointWrites {
+  /**
+   * At most 2 entries are in flight, 1,024 writes or 16 MiB wait, and 256 writes share an entry.
+   */
   private static final GroupCommit.Limits LIMITS =
       new GroupCommit.Limits(2, 1_024, 16L << 20, 256, 2 * JointWrite.BYTES_MAX);
 
@@ -61,10 +64,13 @@ public final class JointWrites {
      */
     public Optional<Refusal> check(PartitionReplica leader, List<Mutation> share) {
       PartitionStateMachine state = leader.stateMachine();
+      // The check must begin before `validate` reads the state. From here on, it is compared with
+      // each command that this state may lack.
       checks.put(state.jointChecks(), state.jointChecks().begin(write.session(), share));
       if (!leader.groupId().equals(first.groupId()) || leader.unloggedStart().isPresent()) {
         return Optional.of(VOID);
       }
+      // A share that stores no document only deletes or checks rows, so it may use a full disk.
       return leader
           .checkWritable(share.stream().allMatch(mutation -> mutation.document().isEmpty()))
           .or(() -> state.validate(write.session(), share));
@@ -105,6 +111,8 @@ public final class JointWrites {
    * Logs a write after all its partitions have checked it. The result is its time, or a refusal.
    */
   public CompletableFuture<ApplyResult> log(Checked write, TimeLimit deadline) {
+    // One outdated check voids the whole entry, with all other writes in it. So a write that is
+    // known to be outdated does not enter the queue.
     if (Iterables.any(write.checks.values(), JointChecks.Check::isOutdated)) {
       return CompletableFuture.completedFuture(new ApplyResult.Refused(VOID));
     }
@@ -113,6 +121,11 @@ public final class JointWrites {
         .submit(write, deadline);
   }
 
+  /**
+   * Creates the queue of one log. It proposes each entry through the first partition of the entry's
+   * first write. It puts no other command at the start of an entry, so it can't log a partition's
+   * {@code unloggedStart}.
+   */
   private static GroupCommit newQueue(PartitionReplica.Context node) {
     return new GroupCommit(
         LIMITS,

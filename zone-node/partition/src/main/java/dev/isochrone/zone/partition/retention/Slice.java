@@ -20,9 +20,13 @@ import java.util.Optional;
 /**
  * The unit in which a {@link Sweep} works: a few rows or conflict records of one table that were
  * read together. The sweep removes a partition's old tombstones and conflict records, and the rows
- * of dropped tables. It must not remove a tombstone while a region lacks it or can still send an
- * older version of the row, so a slice first waits until all regions have applied its {@code
- * point}.
+ * of dropped tables.
+ *
+ * <p>The sweep must not remove a tombstone while a region lacks it, because that region would keep
+ * the row. Nor may it do so while a region can still send an older version of the row, because that
+ * version would bring the row back. So a slice first waits until all regions have applied its
+ * {@code point}. The point must cover all that the slice has read, so it is taken from the same
+ * snapshot, or after the read.
  *
  * @param rule what the partition's log knew of the table when the slice was read, such as whether
  * it is dropped

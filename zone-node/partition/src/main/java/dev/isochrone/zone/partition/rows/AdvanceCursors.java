@@ -92,8 +92,14 @@ public final class AdvanceCursors implements RowCommand {
   }
 
   /**
-   * Returns a partition's cursors after this command. It skips an advance that begins beyond the
-   * partition's cursor, which would leave a gap, and an advance whose sender has merged.
+   * Returns a partition's cursors after this command. It skips an advance whose sender has merged,
+   * and an advance that begins beyond the partition's cursor, which would leave a gap.
+   *
+   * <p>For example, an advance covers the sequences after 10 up to 30, and partition 2 has rows in
+   * a part that ends at 20. For partition 2, the advance then begins at 20 ({@code partFor}). If
+   * the advance has overtaken that part, the cursor is still before 20, and moving it to 30 would
+   * skip the part's rows. Such a result depends on the partition, so only the results of plain
+   * partitions are remembered.
    */
   synchronized CursorMap after(CursorMap before, int partition) {
     return isPlainFor(partition)

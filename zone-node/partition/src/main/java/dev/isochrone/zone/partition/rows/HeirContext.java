@@ -31,6 +31,11 @@ final class HeirContext {
   /**
    * The context of a new version of a row with a home; empty unless the row has moved and a
    * failover is open.
+   *
+   * <p>It has an entry for each failed region whose writes this partition may lack. A failed region
+   * gets none if it writes the new version itself, or is removed. Nor does it get one once its
+   * freeze for the current home version has arrived from all its partitions, because a freeze
+   * follows all their earlier writes.
    */
   static CausalContext of(
       StoredKey key, Version next, Optional<StoredRow> replaced, ApplyContext rules) {
@@ -49,6 +54,8 @@ final class HeirContext {
       }
     }
     CausalContext context = new CausalContext(upTo);
+    // The row's replaced version can be newer than a frontier, which is the least one of all the
+    // region's partitions. The writer has that version, so the context must cover it.
     return replaced.isEmpty() || context.isEmpty()
         ? verified(context, rules)
         : with(context, RepeatedVersions.decode(key, replaced.get()), rules);
@@ -66,8 +73,9 @@ final class HeirContext {
   }
 
   /**
-   * Lowers each time to where its region's disks were last verified. A region that has started from
-   * older disks has skipped its lost versions, so a later time would not prove that the writer has
+   * Lowers each time to where its region's disks were last verified. A region that starts from
+   * older disks has lost some versions, and never sends them, but its frontier goes on rising. A
+   * context with that later frontier would cover the lost versions, although the writer never had
    * them.
    */
   private static CausalContext verified(CausalContext context, ApplyContext rules) {
@@ -79,8 +87,12 @@ final class HeirContext {
 
   /**
    * Compares two versions of a row from different home epochs. Returns a conflict record for the
-   * older one if the newer one's context names its region, but does not cover it. A version that
-   * the same commit has written, or that no failover can lose, gets no record.
+   * older one if the newer one's context names its region, but does not cover it. The heir then
+   * wrote the newer one without having the older one.
+   *
+   * <p>There is no record if one commit has written both versions, as when an heir has completed a
+   * transaction. Nor is there one for a version that no failover can lose: an heir's repair, which
+   * no client wrote, or the write of a patch, which the heir applies again.
    */
   static Optional<ConflictRecord> findLoss(
       StoredKey key, StoredRow one, StoredRow other, HlcTimestamp now) {

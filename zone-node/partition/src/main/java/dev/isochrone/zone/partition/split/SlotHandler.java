@@ -85,6 +85,10 @@ public final class SlotHandler {
     return progress;
   }
 
+  /**
+   * Applies a step. A step that does not fit the state has no effect. FORK fits only if GIVE has
+   * given slots to that child, and they are not forked yet, so a repeated FORK does nothing.
+   */
   ApplyResult split(SlotCommand.Split command) {
     // GIVE has no effect while transactions are prepared here.
     if (command.step() instanceof SplitStep.Give && state.hasPrepares()) {
@@ -109,6 +113,9 @@ public final class SlotHandler {
   private void fork(SplitProgress.SlotTransfer given) {
     SlotSum.Total total = rows.drop(SlotSet.of(given.taker().slots()));
     progress = progress.forked();
+    // The child's first state has this partition's log position, and the table rules as of GIVE. It
+    // has no identity yet. Its progress is that of a taker whose rows are copied already
+    // (afterSync), and later steps copy the rest of the giver's state.
     PartitionMetadata empty =
         new PartitionMetadata(
             state.current().applied(),

@@ -64,8 +64,12 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
     }
 
     /**
-     * Whether the split that creates this child is still under way. The directory notes a move of
-     * the parent's log for that time, which the parent's leader ends after the split's last step.
+     * Whether the split that creates this child is still under way. For that time, the directory
+     * notes a move of the parent's log, which the parent's leader ends after the split's last step.
+     *
+     * <p>Such a move can also have another purpose. So it counts only if this is the child of the
+     * region's last split, no partition is merging, and no rows are being copied for a merge or for
+     * another child.
      */
     private static boolean isSplitting(RegionEntry region, PartitionEntry child) {
       Layout layout = region.layout();
@@ -77,6 +81,11 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
           && region.moves().containsKey(layout.partition(child.parent()).log());
     }
 
+    /**
+     * Whether a log with this metadata lacks one of these splits or merges. At each split or merge,
+     * the log records how many partition ids the region has then. That number never falls, so a
+     * lower one than {@code partitions} shows a missing split.
+     */
     public boolean isMissingIn(PartitionMetadata metadata) {
       SplitProgress progress = metadata.parts().split();
       return progress.partitions() < partitions || !progress.merged().ids().containsAll(merged);
@@ -105,6 +114,11 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
         .findFirst();
   }
 
+  /**
+   * The partition that gets slots from this giver. If the giver is merging, that is its nearest
+   * ancestor that has not merged. If the giver is the parent in the region's last split, it is the
+   * child, also after that split has ended. Empty otherwise.
+   */
   private static Optional<PartitionEntry> taker(Layout layout, PartitionEntry giver) {
     return giver.isMerging()
         ? Optional.of(layout.mergeTarget(giver))
@@ -134,12 +148,21 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
     return give.filter(step -> step.taker().self().partition() == partition).isPresent();
   }
 
-  /** Whether the log has yet to give slots away. */
+  /**
+   * Whether the log has yet to give slots away. It has if the plan has such a step, and the log's
+   * identity is from an older layout and still has some of those slots, or the log has no identity
+   * yet.
+   */
   public boolean isGiveDue(PartitionMetadata metadata) {
     return give.isPresent() && metadata.identity().map(give.get()::isDueFor).orElse(true);
   }
 
-  /** Whether the partition has yet to take a step of a split or merge. */
+  /**
+   * Whether the partition has yet to take a step of a split or merge. That is so for a child
+   * without an identity, and for a giver that has not given its slots away, or still stores their
+   * rows ({@code transfer}). It is also so for a taker that has begun to copy rows and does not
+   * serve them yet ({@code adopted}).
+   */
   public boolean isUnderWay(PartitionMetadata metadata) {
     return isAdopting(metadata)
         || isGiveDue(metadata)

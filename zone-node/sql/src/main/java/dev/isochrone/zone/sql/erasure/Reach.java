@@ -42,9 +42,15 @@ public record Reach(
   }
 
   /**
-   * The reach with which to try again after an error; empty if there is none. If a constraint may
-   * have refused to detach a child of another owner, the next attempt erases such children. Another
-   * owner's constraint must not keep an erased key alive.
+   * The reach with which to try again after an error; empty if there is none.
+   *
+   * <p>Suppose that the erasure sets a child's reference to null, and a check of the child's table
+   * forbids that. If that table has another owner, this owner's constraint would keep the erased
+   * key alive. So the next attempt erases the children of other owners instead.
+   *
+   * <p>The error does not tell which constraint has failed. So this widens the reach whenever a
+   * foreign key of another owner leads to a table that can lose rows, and does not cascade yet, and
+   * the error is of a class that refuses a row. A refusal of the cluster never counts.
    */
   public Optional<Reach> widenAfter(SqlException error) {
     boolean detachesOthers =
@@ -74,7 +80,10 @@ public record Reach(
         .toList();
   }
 
-  /** Refuses nullable keys without an action, because their rows may belong to other people. */
+  /**
+   * Refuses nullable keys without an action, because their rows may belong to other people. A key
+   * is mandatory if each child must have a parent.
+   */
   void checkDecided() {
     List<String> keys =
         erased().stream()
@@ -130,6 +139,8 @@ public record Reach(
   private List<Table> allViews() {
     Set<Table> stale = changed();
     List<Table> views = new ArrayList<>();
+    // In post-order, a view comes after the views that it reads. So `stale` already has those of
+    // them that the erasure changes.
     for (Table table : Traverser.forGraph(this::sourcesOf).depthFirstPostOrder(schema.tables())) {
       boolean isOfOtherDomain = Border.divides(root.spec()) && !isInDomain.test(table.spec());
       if (!isOfOtherDomain && !Collections.disjoint(sourcesOf(table), stale) && stale.add(table)) {

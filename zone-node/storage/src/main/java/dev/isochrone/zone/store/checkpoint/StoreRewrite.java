@@ -47,10 +47,14 @@ public final class StoreRewrite {
     CheckpointFiles checkpoints = new CheckpointFiles(replica);
     ReplicaLock lock = ReplicaLock.acquire(replica.lock());
     try (lock) {
+      // No other replica can give this one a state during the rewrite, so the recovery must not
+      // give up files in the hope of a replacement.
       StoreRecovery.RecoveredStore store =
           StoreRecovery.open(replica, boot, /* isReplaceable= */ () -> false);
       LogPosition position = store.metadata().applied();
       try (FileEngine engine = store.engine()) {
+        // The new checkpoint is verified and durable before the store is deleted, so that a start
+        // after a crash can restore from it. A store that has applied nothing gets no checkpoint.
         if (position.isAfter(LogPosition.START)) {
           checkpoints.build(position, target -> copier.accept(engine, target));
           checkpoints.publish(checkpoints.verifyCopy(CheckpointFiles.Depth.EVERYTHING, () -> true));

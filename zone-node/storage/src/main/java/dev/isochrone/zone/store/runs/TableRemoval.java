@@ -48,6 +48,9 @@ final class TableRemoval {
       Range<Bytes> keys = keysOf(list, i);
       Iterator<KvEntry> going = scan(stack, removed.subRangeSet(keys));
       Iterator<KvEntry> staying = scan(stack, removed.complement().subRangeSet(keys));
+      // `going` has the stack's entries of cleared tables, and `staying` all others. A stack with
+      // only the former is not added, and so leaves the list. If `going` is not exhausted after
+      // deleteFirst, the stack has more than a few such entries, and stays as it is.
       if (!going.hasNext()) {
         stacks.addAll(stack.stacks());
       } else if (staying.hasNext()) {
