@@ -19,8 +19,9 @@ final class InFlightWindow {
 
     /**
      * Whether an acknowledgement includes this batch. The sequence alone can't tell, because a
-     * batch may carry only a time. An acknowledgement with an older frontier was sent before this
-     * batch was applied.
+     * batch may carry only a time, and then ends at the same sequence as the batch before it. The
+     * peer's frontier is the latest closed timestamp that it has applied. So an acknowledgement
+     * whose frontier is below this batch's closed timestamp was sent before this batch was applied.
      */
     boolean isCoveredBy(long sequence, HlcTimestamp frontier) {
       return to <= sequence && closed.compareTo(frontier) <= 0;
@@ -54,7 +55,7 @@ final class InFlightWindow {
 
   /**
    * Whether no further batch may be sent: all credits are taken, or too many full batches are in
-   * flight.
+   * flight. The test of the size only saves counting the full batches of a short queue.
    */
   boolean isFull() {
     return unacknowledged.size() >= credits

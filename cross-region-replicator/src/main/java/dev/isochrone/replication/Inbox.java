@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Inbox {
   /**
-   * What the region has applied of the origin partition.
+   * What the region has applied of the origin partition. Its partitions can be at different
+   * cursors, for example after a broken stream. The sender checks both the least and the greatest
+   * cursor against its outbox, because perhaps only the greatest one lies in a part that the outbox
+   * has lost.
    *
    * @param cursor every partition has applied all changes up to this sequence
    * @param frontier the lowest frontier of all partitions
@@ -66,7 +69,11 @@ public interface Inbox {
           resolved.min(other.resolved));
     }
 
-    /** The same progress, but not beyond the end of a batch. */
+    /**
+     * The same progress, but not beyond the end of a batch. While later batches are unanswered, the
+     * answer to this batch must not acknowledge them too, or the sender would send further batches
+     * too early.
+     */
     Applied upTo(ChangeBatch batch) {
       return new Applied(
           Math.min(cursor, batch.interval().to()),

@@ -42,7 +42,9 @@ final class SharedState implements StateSource {
     try {
       for (SharedMember<?> member : members) {
         StateSource part = getter.get(member);
-        // An empty state of a fork that waits for its first state is left out.
+        // An unborn fork whose part is still empty is left out. It will get its state from the log:
+        // members come in ascending order, so the parent's part was taken before the fork's. The
+        // parent's part, and so the snapshot's position, is therefore before the birth.
         if (member.isUnborn() && part.position().equals(LogPosition.START)) {
           try (part) {
             part.discard(); // The parent's state is older, so the log has the birth.
@@ -53,7 +55,8 @@ final class SharedState implements StateSource {
       }
       return all;
     } catch (IOException | RuntimeException e) {
-      // The next attempt continues with what was fetched, unless that fills the disk.
+      // The next attempt continues with what was fetched, so the parts are closed but kept. After
+      // an error of the file system, such as a full disk, they are deleted instead.
       if (e instanceof FileSystemException) {
         all.discard();
       }

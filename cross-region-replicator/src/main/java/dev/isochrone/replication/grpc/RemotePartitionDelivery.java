@@ -83,7 +83,8 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
   /**
    * Tells partitions to move their cursors past changes that have no rows for them; each such
    * message is an <i>advance</i>. It makes one call for all partitions, to the leader of the first.
-   * The cluster must have the format feature {@code BUNDLED_LINKS}.
+   * The caller passes only partitions that share one Raft log, and so have the same leader. The
+   * cluster must have the format feature {@code BUNDLED_LINKS}.
    */
   @Override
   public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
@@ -132,7 +133,8 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
         method,
         request,
         deadline.remaining(),
-        // Like a read, a delivery may be repeated whatever its outcome was.
+        // Like a read, a delivery may be repeated whatever its outcome was, because the partition's
+        // cursor filters out the changes that it already has.
         (failure, sendState) -> GrpcRefusals.ofRead(failure),
         outcome -> {
           if (outcome instanceof Outcome.Done<A>) {

@@ -44,6 +44,9 @@ public final class FailoverHeirs {
                 heir,
                 heir.isPresent() ? "" : staysBecause(checks.directory(), table, region)));
       } else if (!state.homes().isFailedOver(region)) {
+        // The table has no rows in the region now, but some may have moved away from it. former()
+        // has the earlier homes of moved rows, each with the home version at which it lost them.
+        // The rows that have left this region last name the heir: it is their present home.
         state.homes().of(table.name()).values().stream()
             .filter(moved -> moved.former().containsKey(region))
             .max(Comparator.comparing(moved -> moved.former().getOrDefault(region, 0)))
@@ -71,8 +74,15 @@ public final class FailoverHeirs {
   }
 
   /**
-   * Refuses to forget a lost region that should be failed over first. That is so if a failover
-   * would keep its transactions whole, or would keep late writes out of rows that it has inherited.
+   * Refuses to forget a lost region that should be failed over first. There are two such cases:
+   * <ul>
+   * <li>The region has a standby, which means that it is the home of rows of transactional tables.
+   * Other regions may have only parts of its last transactions. A failover undoes those parts at
+   * its cut, but forgetting the region could keep them.
+   * <li>The region is itself an heir in a failover that is still open, and a standby could take the
+   * inherited rows. Late writes of the region that failed first can still arrive, and only a
+   * failover of the heir makes that standby keep them out.
+   * </ul>
    */
   public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {
     Directory directory = state.directory();

@@ -63,7 +63,8 @@ public final class DirectoryMembers {
           voters.values().stream()
               .map(raft -> member(raft, members.get(), leader, controllers, disks))
               .toList();
-      // Also if the members are right: the mover notices a leader that sends nothing to one.
+      // The mover is called even if the group has the right members already, because it also
+      // notices when the leader sends nothing to one of them.
       if (!target.isEmpty()) {
         boolean _ = movers.computeIfAbsent(group, any -> newMover()).advance(group, target);
       }
@@ -84,13 +85,15 @@ public final class DirectoryMembers {
   }
 
   /**
-   * The Raft member that a controller should have. That is its present member, unless this one does
-   * not answer or is no member, and the controller has a newer disk.
+   * The Raft member that a controller should have. That is its present member, with one exception:
+   * the controller has a newer disk, and the present member does not answer or is not in the group.
+   * Then it is the member on the newest disk.
    *
-   * <p>The length of the silence does not matter. A later disk has waited for the earlier one
-   * before it got its name ({@link FirstStart}), and the earlier one is not allowed to return
-   * ({@link LaterDisk}). A leader also counts silence only from its election, so each election
-   * would restart a wait.
+   * <p>The length of the silence does not matter, because the earlier disk can't come back. The
+   * later disk has already waited for the earlier one before it got its name ({@link FirstStart}),
+   * and the earlier one is not allowed to return ({@link LaterDisk}). A wait here would also be
+   * unreliable: a leader counts silence only from its election, so each election would restart the
+   * wait.
    */
   private static Member member(
       Endpoint raft,
@@ -106,6 +109,10 @@ public final class DirectoryMembers {
     return member(raft, isLost && newest.number() > present.number() ? newest : present);
   }
 
+  /**
+   * The controller's disk with the highest number among these names; its first disk if none of the
+   * names is the controller's.
+   */
   private static DiskName newest(
       NodeId controller, Collection<NodeId> controllers, Collection<NodeId> disks) {
     return disks.stream()

@@ -73,7 +73,9 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
    * Gives some of the partitions that share a log a new log of their own, so that they can move
    * alone. Refused while the log moves. Controllers of the first release can't read this command.
    *
-   * @param partitions not the log's first one; see {@link LogMoves#sharingMin}
+   * @param partitions not the log's first one, whose id the old log keeps. While the region may
+   * have nodes of 0.3.0, each of the two logs must get at least two partitions ({@link
+   * LogMoves#sharingMin})
    */
   record DivideLog(int log, SortedSet<Integer> partitions) implements LayoutCommand {
     public DivideLog {

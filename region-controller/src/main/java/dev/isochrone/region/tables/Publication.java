@@ -98,7 +98,20 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
     }
   }
 
-  /** The same version after the publication. No row of the commit is later than the given time. */
+  /**
+   * Returns the same version after the publication. It takes four steps:
+   * <ol>
+   * <li>{@code open} ends each part, and the directory forgets the open commit.
+   * <li>The replacements take the names of the tables that they replace.
+   * <li>The definitions change as in any DDL. That also gives new tables their real names. The
+   * command's basis, a digest of the tables on which the gateway has planned, is 0 here: {@code
+   * plan} has checked the real one, and {@code define} ignores it.
+   * <li>If a replacement has bound a table to residency domains, the dropped tables that still have
+   * its values outside these domains are purged.
+   * </ol>
+   *
+   * @param at the time of the publication; no row of the commit is later
+   */
   GlobalDirectoryState applyTo(GlobalDirectoryState state, HlcTimestamp at)
       throws RefusedException {
     List<Open> parts = ClosedTables.parts(state.tables(), change.requestId());
@@ -154,6 +167,9 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
       tables.put(hidden.name(), hidden.with(hidden.attributes().with(old.attributes().links())));
       return;
     } else if (part.role() == Role.PATCH) {
+      // The table has none of the patch as of change.at(), and all of it as of "at". sealedAt is
+      // when the commit stopped strong reads of the table, and staysOpen says whether other
+      // transactions could write its other rows meanwhile.
       LoadState.Span span =
           new LoadState.Span(change.at(), part.sealedAt().orElse(at), at, part.staysOpen());
       tables.put(old.name(), old.with(old.load().withPatch(span, old.attributes().history())));

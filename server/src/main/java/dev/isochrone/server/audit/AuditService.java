@@ -100,6 +100,8 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
         AuditFiles.list(log.directory()).headMap(at.getEndFile(), true);
     Path file = files.get(at.getFile());
     if (file == null) {
+      // The file 0 means that the log has no file. Any other missing file was removed since the
+      // download began.
       if (at.getFile() == 0) {
         return answer.build();
       }
@@ -126,8 +128,9 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
   /** Fills in what only the first page has, and returns its position; file 0 if there is none. */
   private AuditPosition begin(ReadAuditRequest request, ReadAuditAnswer.Builder answer)
       throws IOException {
-    // The files are listed before the end is read. So if the size limit has removed a file from the
-    // list, the record that says so lies before the end.
+    // The size limit removes old files, and logs a record that says so. The files are listed before
+    // the end is read. So if a file is missing from the list, the record of its removal lies before
+    // the end, and the download includes it.
     NavigableMap<Long, Path> all = AuditFiles.list(log.directory());
     AuditFiles.End end = log.endOnDisk();
     NavigableMap<Long, Path> files = all.headMap(end.file(), true);

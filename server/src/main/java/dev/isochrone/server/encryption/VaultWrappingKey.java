@@ -71,9 +71,13 @@ final class VaultWrappingKey implements WrappingKey {
   }
 
   /**
-   * Checks that the key exists, by asking Vault to decrypt an invalid text. Vault takes "encrypt"
-   * on a missing key for its creation: it creates the key or denies the call, depending on the
-   * token. Only "decrypt" says that the key is missing, and it needs no further right.
+   * Checks that the key exists, by asking Vault to decrypt an invalid text. "encrypt" can't serve
+   * for that: on a missing key, Vault takes it for the key's creation, and creates the key or
+   * denies the call, depending on the token. Only "decrypt" says that the key is missing, and it
+   * needs no further right.
+   *
+   * <p>The call never succeeds. With an existing key, Vault rejects the text with the status 400.
+   * So the check passes on any 400 except "key not found".
    */
   private void requireKey() throws WrappingKeyException {
     Answer answer = call("decrypt", Map.of("ciphertext", "not a ciphertext"));

@@ -50,10 +50,12 @@ final class Orphans {
 
   /**
    * Counts the parents that the backup lacks as erased, because an erasure can remove a row from
-   * the history before the backup has read it.
+   * the history before the backup has read it. It adds to {@code gone} each value that a child
+   * refers to and no saved parent has.
    *
    * <p>Call it before {@link #readParents}. This method compares values by their texts, so it can
-   * miss a saved parent. That method compares them exactly, and takes such a value back.
+   * miss a saved parent whose equal value has another text. {@code readParents} compares exactly,
+   * and removes such a value from {@code gone} again.
    */
   void findUnsavedParents(List<Selection.Part> parents) throws IOException, FormatException {
     SeenValues saved = new SeenValues(USUAL_PARENTS);
@@ -67,6 +69,11 @@ final class Orphans {
             ofChild(version).filter(each -> !saved.contains(each.toString())).ifPresent(gone::add));
   }
 
+  /**
+   * Goes through the saved versions of the parents. An erased version adds its referenced value to
+   * {@code gone}, and any other version removes its value. So the last version with a value
+   * decides.
+   */
   void readParents(Selection.Part parents, ErasedRows erased) throws IOException, FormatException {
     reader.forEach(
         parents,
@@ -76,6 +83,18 @@ final class Orphans {
                     erased.contains(version.key(), version.time()) ? gone::add : gone::remove));
   }
 
+  /**
+   * Goes through the saved versions of the children up to the moment. The last version of each row
+   * decides:
+   * <ul>
+   * <li>After a deletion, a row that was an orphan stays one, but no longer exists at the moment.
+   * <li>A version that refers to an erased parent makes the row an orphan, unless that version is
+   * erased itself, and so is left out of the restore anyway.
+   * <li>After any other version, the row is no orphan.
+   * </ul>
+   *
+   * @param erased the erased rows of the child table
+   */
   void readChildren(ErasedRows erased) throws IOException, FormatException {
     if (gone.isEmpty()) {
       return;
@@ -94,7 +113,13 @@ final class Orphans {
   }
 
   /**
-   * Forgets the rows that got another parent after the moment, because no erasure has taken them.
+   * Forgets the living orphans that got another parent after the moment. The parent's erasure has
+   * not taken these rows, so the restore must keep them.
+   *
+   * <p>Such a row has a version after the moment that is no deletion, and does not refer to an
+   * erased parent. A version of an erased subject proves nothing, because its fields can't be read.
+   * A new parent can also give the row another home, which is part of its key. So the key is
+   * removed with each of the table's homes.
    */
   void removeAdopted() throws IOException, FormatException {
     if (living().isEmpty()) {

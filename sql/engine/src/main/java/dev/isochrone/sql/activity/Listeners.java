@@ -132,6 +132,11 @@ public final class Listeners {
       }
     }
 
+    /**
+     * Queues a notification if it is for this session's database, and has committed after the
+     * session began to listen on its channel. A channel on which the session does not listen gets
+     * the time MAX, which no commit is after. Returns whether the notification was queued.
+     */
     private boolean offer(Queued queued, HlcTimestamp committed) {
       Notification notification = queued.notification();
       if (notification.database() != database

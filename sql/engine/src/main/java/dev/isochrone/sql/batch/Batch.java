@@ -131,8 +131,10 @@ public final class Batch {
   }
 
   /**
-   * Counts the memory of a value that a step has computed, and throws above the limit. A batch of
-   * one row has the larger limit of {@link Execution#evaluate}.
+   * Counts the memory of a value that a step has computed, and throws above the limit. With several
+   * selected rows, every value counts against {@code COMPUTED_BYTES_MAX}, and the caller can run
+   * the batch again row by row. With one selected row, only texts and byte strings count, against
+   * the larger limit of {@link Execution#evaluate}.
    */
   public void hold(@Nullable Object value) {
     if (count > 1 || value instanceof String || value instanceof Bytes) {

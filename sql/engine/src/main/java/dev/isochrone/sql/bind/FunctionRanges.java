@@ -78,6 +78,8 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
     FromBinder.Source source =
         from.derived(
             new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
+    // With a single scalar result, the alias used as a value means that value, and not a record
+    // with one field: SELECT g FROM generate_series(1, 3) AS g gives integers.
     return columns.size() == 1 && !results.get(0).type().isRow()
         ? new FromBinder.Source(source.node(), List.of(source.ranges().get(0).asScalar()))
         : source.withRowType(Optional.of(results.get(0).type()));

@@ -45,7 +45,9 @@ record Ordering(
             .toList();
     List<Scalar> distinct =
         distinctOn.stream().map(key -> key(key, columns, exprs, "DISTINCT ON")).toList();
-    // ORDER BY must begin with the keys of DISTINCT ON, unless it has no other keys.
+    // ORDER BY must begin with all keys of DISTINCT ON, in any order, unless it has no other keys.
+    // With DISTINCT ON (a, b), both ORDER BY b, a, c and ORDER BY a are valid, but ORDER BY a, c is
+    // not.
     List<Scalar> leading = SortKey.values(keys).stream().takeWhile(distinct::contains).toList();
     if (leading.size() < keys.size() && !leading.containsAll(distinct)) {
       throw SqlState.INVALID_COLUMN_REFERENCE.error(
@@ -121,6 +123,11 @@ record Ordering(
         bounds);
   }
 
+  /**
+   * Builds the steps of a plain {@code SELECT DISTINCT}. It computes all result columns into slots,
+   * and removes the duplicates. The sort keys are among these columns, so they are rewritten to
+   * read the slots before {@code apply} adds the sort and the limit.
+   */
   Rows applyDistinct(Rows rows) {
     List<Scalar> values = rows.values().stream().map(binding.coercions()::ordered).toList();
     if (!values.containsAll(SortKey.values(keys))) {
@@ -165,6 +172,9 @@ record Ordering(
             ? rows.node()
             : new Project(rows.node(), List.copyOf(computed.values()), volatileKeys);
     // The sort gets the bounds, and can drop rows beyond them, only if no later step removes rows.
+    // DISTINCT ON removes rows, and so can a lock, as with SKIP LOCKED. The limit and the offset
+    // must also be fixed, that is, have one value throughout the run, because both the sort and the
+    // later Limit evaluate them.
     Node sort =
         new Sort(
             input,

@@ -110,7 +110,10 @@ final class MultiMasterTables {
 
   /**
    * Refuses a check in a table that merges its columns one by one, unless the check reads at most
-   * one plain column besides the key.
+   * one plain column besides the key. With {@code CHECK (a < b)}, one region could raise {@code a}
+   * while another lowers {@code b}, and the merged row would fail. A counter or a set, which has a
+   * merge type, combines concurrent writes by itself, and so is not plain. Nor is the column with
+   * an empty field name, which shows the whole document.
    */
   private static void checkMergeable(TableSpec spec, TableDefinition table, Part check) {
     List<String> fields =
@@ -178,6 +181,9 @@ final class MultiMasterTables {
    */
   private static Optional<String> findProblem(
       Edit edit, Table table, SqlColumn column, boolean isCounter, Value empty) {
+    // The column may have values if the committed table is multi-master and has its field already.
+    // It also has values if it gives earlier rows anything but null or the empty value; missing()
+    // is the value of the rows that were written before the column was added.
     boolean hasValues =
         edit.store().tables().withIds(Set.of(table.spec().id())).stream()
             .filter(TableSpec::isMultiMaster)

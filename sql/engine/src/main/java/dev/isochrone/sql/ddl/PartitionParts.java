@@ -26,6 +26,8 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
   static void follow(Editor editor, Table before) {
     Edit view = editor.view();
     Table parent = view.current(before);
+    // If the parent's parts are unchanged, no partition has anything to follow. The test in the
+    // loop skips a partition that the statement has dropped or detached.
     for (Table old :
         parent.definition().parts().equals(before.definition().parts())
             ? List.<Table>of()
@@ -46,6 +48,8 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
    */
   private void follow(Table before, Map<Integer, Part> had) {
     Map<Integer, Part> has = Counterparts.of(parent, partition);
+    // A former counterpart is removed if the partition still has it under the same number and name,
+    // and it no longer matches any part of the parent.
     for (Part old : had.values()) {
       partition
           .definition()
@@ -57,12 +61,15 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
       Part was = before.definition().part(part.number()).orElse(null);
       Part own = has.get(part.number());
       if (own == null) {
-        // An unchanged part that had no counterpart is an index that was created with ONLY. The
-        // user adds that one.
+        // The part has no counterpart now. It gets one if it had one before, or if the part is new
+        // or changed. The remaining case, an unchanged part that had no counterpart, is an index
+        // that was created with ONLY. The user adds the counterpart of that index.
         if (had.containsKey(part.number()) || !part.equals(was)) {
           add(part);
         }
       } else if (part instanceof Part.Trigger trigger && !part.equals(was)) {
+        // A trigger's mode, such as disabled, is not among the content by which counterparts match.
+        // So a changed trigger can keep its counterpart, which must get the new mode.
         editor.run(edit ->
             edit.change(partition, each -> each.with(((Part.Trigger) own).with(trigger.mode()))));
       } else {

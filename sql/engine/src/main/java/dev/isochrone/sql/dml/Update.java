@@ -81,6 +81,8 @@ record Update(
     long skips = nesting.skips();
     for (Node.Cursor rows = open(run, firing, writer); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
+      // A join can find a row twice, and only the first time counts. The keys are kept for each
+      // partition of a table with PARTITION BY separately.
       if (!isJoin
           || keys.computeIfAbsent(table.holderOf(row), any -> new SeenKeys(keyMemory))
               .add(RowCodec.keyOf(row))) {
@@ -91,8 +93,10 @@ record Update(
         }
       }
     }
-    // The source skips rows that were changed after this statement began. If it has skipped one,
-    // and a nested statement has edited the table, the change counts as that statement's.
+    // The source skips rows that were changed after this statement began, and does not know who has
+    // changed them. If it has skipped a row, and a nested statement has updated or deleted rows of
+    // this table or its partitions, the change counts as that statement's. The update then fails,
+    // instead of silently leaving the row out.
     if (nesting.skips() != skips
         && table.withPartitions().stream().anyMatch(writer::isEditedWithin)) {
       throw RowWriter.alreadyModified(target.table());

@@ -111,11 +111,14 @@ record WritesInWith(
   @Override
   public Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
     Execution run = new Execution(context, parameters, slotCount);
+    // Tells the transaction what all parts will read, so that it can choose one snapshot that suits
+    // them all.
     new Scans(parts().stream().flatMap(part -> scansOf(part).expected(run).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
-    // A move to another home changes a row's key, so nested statements must not move rows that a
-    // later part may still write.
+    // A trigger or function can run a nested statement that moves a row to another home, which
+    // changes the row's key. A later part of this statement would still lock or write that row by
+    // the old key from its snapshot. So nested statements may not move rows if any part writes.
     context.workspace().nesting().setNeedsKeys(isWrite());
     for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
       if (callEffect == CallSite.Effect.WRITE
@@ -125,6 +128,7 @@ record WritesInWith(
         write.chooseSteps(context, writer);
       }
     }
+    // Within hideWrites, plain reads don't see what the parts write.
     Result result =
         context
             .transaction()
@@ -143,6 +147,7 @@ record WritesInWith(
     return part instanceof PlannedWrite write ? write.scans() : ((PlannedQuery) part).scans();
   }
 
+  /** Runs a write, and keeps its returned rows in the run, where {@code rowsOf} finds them. */
   private static void runWrite(PlannedWrite write, Execution run, RowWriter writer) {
     RowSpool _ = run.once(write, () -> write.apply(run, writer).returned());
   }

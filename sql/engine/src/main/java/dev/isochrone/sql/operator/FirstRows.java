@@ -31,6 +31,7 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
   @Override
   public Cursor open(Execution run) {
     long wanted = bounds.end(run);
+    // The shortcut needs a limit, and a transaction that can read the index in order.
     return (wanted < Long.MAX_VALUE && canTry(run))
         ? Cursors.flatten(new Batches(wanted, run)::next)
         : fallback.open(run);
@@ -81,6 +82,9 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
       run.load(input.outputs(), current);
       isDone = !fill(sorter);
       current = run.evaluate(input.outputs());
+      // The input also ends when the budget is spent. The unfinished batch is then dropped. The
+      // fallback gives all rows from the start, and each row that an earlier batch has given
+      // cancels one equal row of the fallback.
       if (isDone && budget.isSpent()) {
         sorting.clear();
         return Cursors.where(
@@ -90,7 +94,14 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
           Iterators.transform(sorter.sorted(), this::remember), slots, run, sorting);
     }
 
-    /** Adds the next batch to the sorter. Returns false at the end of the input. */
+    /**
+     * Adds the next batch to the sorter. Returns false at the end of the input.
+     *
+     * <p>If the index orders by all sort keys, the batch ends after exactly {@code wanted} rows.
+     * Otherwise further rows with the same ordered keys as the last one could sort before it. So
+     * the batch goes on until a row has other ordered keys. That row is read but not added: it
+     * stays pending for the next batch.
+     */
     private boolean fill(Sorter sorter) {
       var order = SortKey.order(keys.subList(0, orderedKeys), slots.size(), run);
       @Nullable Object[] last = {};
@@ -110,8 +121,10 @@ public record FirstRows(Node input, List<SortKey> keys, Limit.Bounds bounds, Nod
     }
 
     /**
-     * Notes a row as given. If memory is full, it lifts the budget instead, so that no fallback
-     * will run. That is impossible once the budget is spent.
+     * Notes a row as given, so that a fallback can skip it. If memory is full, it lifts the budget
+     * instead: the ordered read may then run to its end, no fallback will run, and no notes are
+     * needed. A budget that is already spent can't be lifted. The fallback will then run, so the
+     * row is noted although memory is full.
      */
     private @Nullable Object[] remember(@Nullable Object[] row) {
       if (!memory.isFull() || !budget.lift()) {

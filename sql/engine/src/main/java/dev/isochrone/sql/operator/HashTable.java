@@ -86,8 +86,8 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
           ? OptionalInt.empty()
           : OptionalInt.of(hash(keys, wanted));
     } catch (SqlException e) {
-      // An error that the values cause, such as a failed cast, is left to the search. Any other
-      // error is thrown again.
+      // This method only computes ahead, and the search may never come. So an error that the values
+      // cause, such as a failed cast, is left to the search. Any other error is thrown again.
       Fallback.rethrowUnlessValueError(e); // The search may never come.
       return OptionalInt.empty();
     }
@@ -107,6 +107,8 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
       boolean isInteger = column.kind() == Vector.Kind.INTEGER;
       for (int i = 0; i < batch.count(); i++) {
         int row = batch.row(i);
+        // This must give the same result as hash(keys, values). A small integer lies unboxed in the
+        // vector, and is hashed as a Long without creating one.
         hashes[row] =
             mix(
                 hashes[row],
@@ -118,7 +120,11 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     batch.retain(row -> rows.mayHave(hashes[row]));
   }
 
-  /** Whether each search is known to find at most one row. It gives up if many hashes collide. */
+  /**
+   * Whether each search is known to find at most one row. Only rows that share a hash with another
+   * row can have equal keys. So it searches for the keys of each such row, and fails if a search
+   * finds two rows. It also returns false after {@code COLLISIONS_MAX} such rows.
+   */
   public boolean hasUniqueKeys(Execution run) {
     Iterator<Bytes> suspects = rows.colliding();
     for (int count = 0; loadNext(suspects, run); count++) {

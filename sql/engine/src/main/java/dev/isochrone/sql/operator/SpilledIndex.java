@@ -160,6 +160,11 @@ final class SpilledIndex extends RowIndex {
     return copy.find(hash);
   }
 
+  /**
+   * Writes a copy of a part that is sorted by hash. The sort works in this index's memory account,
+   * and clears that account at its end. So this method takes out what the account has counted so
+   * far, and adds it again afterwards.
+   */
   private SortedPart sort(FileQueue part) {
     long held = memory.bytes();
     memory.clear();

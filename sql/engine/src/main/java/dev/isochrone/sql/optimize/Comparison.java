@@ -56,6 +56,8 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
     Scalar left = condition.operands().get(0);
     Scalar right = condition.operands().get(1);
     boolean isLeftOwn = Scalars.readsAny(left, slots);
+    // Exactly one side must read the table. In "x = ANY (array)", it must be the left side: a
+    // comparison can't express a search for a value within the table's own array.
     if (isLeftOwn == Scalars.readsAny(right, slots) || (isAny && !isLeftOwn)) {
       return Optional.empty();
     }
@@ -103,7 +105,11 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   /**
    * The parts of one branch of an {@code OR} whose values an index may compute before any condition
    * is tested. It drops each later part whose value could fail for some outer rows, because an
-   * earlier part may guard it, as in {@code a.kind = 'id' AND b.id = a.target::int}.
+   * earlier part may guard it. In {@code a.kind = 'id' AND b.id = a.target::int}, the cast fails
+   * for rows of another kind, so a scan of {@code b} must not compute it in advance.
+   *
+   * <p>A part stays if it is the first one, if it is no comparison with the scanned table, or if
+   * its other side has one value throughout the run or can't fail.
    */
   static List<Scalar> withoutGuarded(List<Scalar> parts, Collection<ValueSlot> slots) {
     return parts.stream()
@@ -142,7 +148,8 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
     } else if (!Form.NOT.isOf(condition)) {
       return plain(condition, "=", Scalar.Constant.TRUE);
     }
-    // IS TRUE and IS FALSE are bound as IS NOT DISTINCT FROM.
+    // IS TRUE and IS FALSE are bound as IS NOT DISTINCT FROM, which is NOT (x IS DISTINCT FROM c).
+    // If c is a constant other than null, that admits the same rows as x = c.
     Scalar negated = operands.get(0);
     return (Form.IS_DISTINCT.isOf(negated)
             && negated.operands().get(1) instanceof Scalar.Constant constant

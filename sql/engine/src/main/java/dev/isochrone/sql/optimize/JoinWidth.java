@@ -61,6 +61,9 @@ final class JoinWidth {
   static JoinWidth of(
       List<Node> inputs, List<Scalar> conditions, IndexChoice indexes, Estimates estimates) {
     int count = inputs.size();
+    // Without a cycle of conditions, no order that follows the conditions is wider than the whole.
+    // A cycle needs at least three inputs, and connecting all inputs with a cycle takes at least as
+    // many conditions as inputs.
     if (count < 3 || count > INPUTS_MAX || conditions.size() < count) {
       return UNKNOWN; // Only a cycle of conditions leaves a choice.
     }
@@ -70,6 +73,9 @@ final class JoinWidth {
             .collect(Collectors.groupingBy(each -> bitsOf(outputs, Scalars.slots(each))));
     Map<Link, List<Scalar>> links = new HashMap<>();
     Set<Link> unique = new HashSet<>();
+    // For each ordered pair of inputs with a condition between them, "links" gets the join keys on
+    // the side "to". The pair is also in "unique" if "from" determines "to": the conditions between
+    // the two, together with those on "to" alone, leave at most one row of "to".
     for (int from = 0; from < count; from++) {
       for (int to = 0; to < count; to++) {
         List<Scalar> between = byInputs.get((1 << from) | (1 << to));
@@ -83,6 +89,9 @@ final class JoinWidth {
       }
     }
     JoinWidth byKeys = new JoinWidth(outputs, unique);
+    // The samples are not needed if unique keys already give the width 1. Nor are they needed if
+    // fewer pairs are related than there are inputs, which is too few to connect them all with a
+    // cycle. "links" has each pair in both directions, hence the factor 2.
     if (byKeys.whole == 1 || links.size() < 2 * count) {
       return byKeys;
     }

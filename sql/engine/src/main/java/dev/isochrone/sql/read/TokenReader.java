@@ -120,6 +120,11 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
         });
   }
 
+  /**
+   * The ranges of index entries for these terms: one for each whole token, and one for each prefix.
+   * Overlapping prefixes are joined, and a token that a prefix covers is left out, so that no entry
+   * is read twice.
+   */
   private List<ScanRange> ranges(Set<Term> terms) {
     RangeSet<Bytes> prefixes =
         TreeRangeSet.create(terms.stream().filter(Term::isPrefix).map(Term::range).toList());
@@ -169,8 +174,10 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
           return rows.iterator();
         }
         behind.next();
-        // Drops a clause once skipping its entries has cost more than fetching the rows of the
-        // sparser clause would.
+        // The merge drops the clause that is behind once skipping its entries has cost more than
+        // fetching the rows of the sparser clause, the one that is ahead, would. A fetched row
+        // costs Costs.KEY, and a skipped entry Costs.HASHED_ROW. The first page of entries is free.
+        // The remaining clauses then admit more rows, which the caller checks.
         if (passed.add(behind, 1)
             > PAGE_ENTRIES + passed.count(ahead) * Costs.KEY / Costs.HASHED_ROW) {
           clauses.remove(behind);

@@ -57,6 +57,7 @@ final class JsonValues {
     };
   }
 
+  /** Whether a JSON number can hold this double. NaN, the infinities and -0 need a mark. */
   private static boolean isPlain(double number) {
     return Double.isFinite(number) && Double.compare(number, -0.0) != 0;
   }
@@ -111,6 +112,10 @@ final class JsonValues {
     };
   }
 
+  /**
+   * Picks the type of a JSON number. It is an integer if it has no digits after the point and fits
+   * 64 bits. Otherwise it is a double if that double prints as the same number, and else a decimal.
+   */
   private static Value toNumber(BigDecimal number) {
     double rounded = number.doubleValue();
     if (number.scale() <= 0 && number.toBigInteger().bitLength() < Long.SIZE) {
@@ -126,6 +131,7 @@ final class JsonValues {
         new TreeMap<>(Maps.transformValues(struct.members(), JsonValues::toValue)));
   }
 
+  /** Reads the only member of a marked object. The mark without a parser is {@code $map}. */
   private static Value fromMarked(Map.Entry<String, Json> member) {
     Function<String, Value> parser = MARKS.get(member.getKey());
     if (parser == null && member.getValue() instanceof Json.Struct struct) {

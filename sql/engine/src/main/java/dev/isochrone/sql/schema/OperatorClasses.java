@@ -75,6 +75,8 @@ public final class OperatorClasses {
    */
   public static Optional<Extension> checkInverted(
       IndexMethod method, Type type, Optional<String> name) {
+    // A type that Isochrone can't search with this method is accepted if the statement names no
+    // class, or the type's default one.
     if (withoutEffect(method, type).filter(own -> name.orElse(own).equals(own)).isPresent()) {
       return Optional.empty();
     }
@@ -88,6 +90,13 @@ public final class OperatorClasses {
     boolean isBuiltIn =
         BUILT_IN.containsEntry(method, wanted)
             && (name.isPresent() || method != IndexMethod.GIST || !wanted.equals("inet_ops"));
+    // The four cases, in order:
+    // 1. No class is named, the method has none for the type, and the type has plain keys. GIN and
+    // GiST then use their B-tree extensions; SP-GiST has none.
+    // 2. The method has no such class.
+    // 3. The class is for another type. Trigrams need text, varchar or citext, and any other class
+    // must be the type's default.
+    // 4. The type is an array whose elements have no keys.
     if (name.isEmpty()
         && !isBuiltIn
         && method != IndexMethod.SPGIST

@@ -136,7 +136,12 @@ public record SequenceDefinition(
 
   /**
    * Whether each home gets values, and needs no other region for them. A regional sequence needs a
-   * lead for that, and an increment that does not always jump over the stripes of a home.
+   * lead for that, because without one the standbys must confirm each block.
+   *
+   * <p>It also needs an increment that does not always jump over the stripes of a home. The stripes
+   * repeat with a period, and within that period the sequence reaches values that are {@code
+   * gcd(increment, period)} apart. If that distance is at most the width of a stripe, each stripe
+   * has such a value. With two homes and the increment 2,048, all values would belong to one home.
    */
   public boolean suitsHomes() {
     int period = Stripes.WIDTH * stripes();

@@ -122,6 +122,8 @@ public record NodeContext(
    */
   RegionEntry region(ZoneNodeConfig config) throws IOException {
     Directory current = directory.get();
+    // A departure is pending while the region is still being removed. Its nodes may start until
+    // then.
     if (current
         .departure(config.region())
         .filter(departure -> !departure.isPending())

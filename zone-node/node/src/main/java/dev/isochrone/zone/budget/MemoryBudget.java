@@ -113,7 +113,8 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
   }
 
   /**
-   * The most logs that fit. Each log takes a minimum, which comes out of the memtables. With more
+   * The most logs that fit. Each log takes {@code LOG_BYTES_MIN}. What the logs' own part can't
+   * cover comes out of the memtables, which give up at most three quarters of their part. With more
    * logs, the memtables have nothing left to give, and the budget does not hold.
    */
   public long logsMax() {

@@ -62,6 +62,10 @@ public record SiblingSummary(
    * if the copy's frontier covers it, but the copy neither has it nor has replaced it. Versions
    * that only the other region has are found by the comparison in the other direction.
    *
+   * <p>The result is {@code ALTERED} if the copy has one of these versions with another content. If
+   * a version is lacking, it is {@code MISSING} for a copy without the row, and otherwise {@code
+   * OLDER}.
+   *
    * @param frontiers for each origin, the time up to which the other region has all versions
    */
   Optional<Kind> difference(SiblingSummary copy, CausalContext frontiers) {
@@ -82,6 +86,11 @@ public record SiblingSummary(
     return isLacking ? Optional.of(copy.isEmpty() ? Kind.MISSING : Kind.OLDER) : Optional.empty();
   }
 
+  /**
+   * Whether this copy, which lacks a version, has replaced it. If the last write wins, any version
+   * with a greater stamp replaces it. Otherwise the writer of one of this copy's versions must have
+   * seen it.
+   */
   private boolean hasReplaced(Stamp version) {
     return isLastWriteWins ? !hashes.tailMap(version).isEmpty() : replaced.covers(version);
   }

@@ -70,6 +70,10 @@ public record LinkOrders(
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
+    // With "to", the named peer has lost changes that this region's outboxes no longer have, and
+    // each partition that this node leads logs the acceptance. Without it, the loss is this
+    // region's own, and only the partitions whose loss needs an operator log it. The command then
+    // names the position of that loss, so that a repeated request can't accept a later loss.
     return acceptance.to().isPresent()
         ? record(
             leader -> true,
@@ -90,9 +94,16 @@ public record LinkOrders(
   }
 
   /**
-   * Refuses the request if the lost changes will return by themselves. At a format level without
-   * that recovery, refuses if homes have moved, because another home may have served the lost
-   * changes.
+   * Refuses a request that would give up changes without need.
+   *
+   * <p>At a format level without {@code ROW_RESTORE}, lost changes never return by themselves. The
+   * request is then refused if homes have ever moved, which a home version above 0 shows. Another
+   * home may have served the lost changes, and they would vanish when their rows move here.
+   *
+   * <p>With {@code ROW_RESTORE}, the loss of a peer is always refused, because that peer takes its
+   * rows back by itself. This region's own loss is refused if this node's replicas have losses, and
+   * none of them needs an operator. If they have no loss at all, the request passes and changes
+   * nothing here.
    */
   private Optional<Refusal> checkAcceptable(LossAcceptance acceptance) {
     if (!FormatFeature.ROW_RESTORE.isOn(formatLevel.getAsInt())) {

@@ -60,6 +60,9 @@ public final class LeadershipGuard {
 
   /** Starts the transfers that are necessary now. Call it about every 200 ms. */
   public void tick() {
+    // The two cases treat a node that has not reported on its disk differently. With a full disk,
+    // this node hands over only to a node that has said that it has room. With a wrong clock, any
+    // node will do unless it has said that its disk is full.
     if (disks.own().isFull()) {
       transferAll("disk is full", disks::hasRoom);
     } else if (isClockWrong.getAsBoolean()) {
@@ -73,8 +76,11 @@ public final class LeadershipGuard {
     RegionEntry current = region.get();
     for (PartitionEntry partition : current.layout().partitions()) {
       int log = partition.log();
+      // Several partitions can share a log, which has the id of its first partition. So this visits
+      // each log once.
       if (partition.id() == log) {
-        // A member that is about to leave would hand the log back.
+        // While a log moves to other nodes, only the nodes of its target are candidates. A member
+        // that is about to leave would hand the log back.
         Predicate<NodeId> isCandidate = canLead.and(current.target(log)::contains);
         replicas
             .findLeader(log)

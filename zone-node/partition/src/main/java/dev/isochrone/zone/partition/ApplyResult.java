@@ -59,6 +59,11 @@ public sealed interface ApplyResult {
    * @param newest empty if the row was never written
    */
   record ConditionRow(int mutationIndex, StoredKey key, Optional<StoredRow> newest) {
+    /**
+     * Decodes the row as a refusal shows it. A multi-master row, which has the home epoch 0, may
+     * store <b>elements</b> instead of a document: with the policy {@code merge}, these are the
+     * single values from which the document is computed. Any other row is decoded from its record.
+     */
     private Refusal.CurrentRow current() throws FormatException {
       if (newest.isEmpty()) {
         return new Refusal.CurrentRow(Optional.empty(), Optional.empty());
@@ -76,6 +81,10 @@ public sealed interface ApplyResult {
       return new Refusal.CurrentRow(Optional.of(newest.get().version()), document);
     }
 
+    /**
+     * Decodes a payload. A <b>sealed</b> payload is encrypted with the key of its subject, which
+     * the partition lacks. A placeholder document carries such a payload to the gateway.
+     */
     private Document document(Bytes payload) throws FormatException {
       return SealedPayload.isSealed(payload)
           ? SealedPayload.toPlaceholder(key, payload)

@@ -139,6 +139,12 @@ public final class NodeStores {
   /**
    * Reads the tables from the newest directory. If neither they nor the domains have changed, it
    * keeps the same object, so plans stay valid while other parts of the directory change.
+   *
+   * <p>{@code Delta} compares by identity, so it lists a table that was only decoded anew as both
+   * removed and added. Equal lists therefore mean that no table has changed. The domains are
+   * compared with those of the directory in the last <b>border</b>, which tells SQL the rows that
+   * belong to this node's residency domain. The initial, empty tables have no such border, and so
+   * are always replaced.
    */
   private synchronized StoredTables update() {
     Directory directory = context.directory();

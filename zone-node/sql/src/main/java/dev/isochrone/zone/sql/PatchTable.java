@@ -45,7 +45,11 @@ record PatchTable(TableSpec hidden, TableSpec target) {
   private static final Bytes LOCK = documentOf(new Value.Bool(true));
   private static final int PACK_BYTES = 16 << 10;
 
-  /** The patch of a table; empty unless a patch is being applied to it. */
+  /**
+   * The patch of a table; empty unless a patch is being applied to it. That is the time from the
+   * decision of the staged commit until its publication, during which {@code patchedSince} is
+   * present. {@code load().open()} is the table's part in that commit, and names the hidden table.
+   */
   static Optional<PatchTable> of(TableSpec target, Directory directory) {
     return target
         .load()
@@ -108,6 +112,10 @@ record PatchTable(TableSpec hidden, TableSpec target) {
         Iterators.transform(context.scanClosed(hidden, waiter), row -> decode(row).iterator()));
   }
 
+  /**
+   * The writes that a row of the hidden table stands for: none for a lock, one for a put or a
+   * deletion, and several for a pack.
+   */
   static List<EncodedWrite> decode(Row row) {
     Value marked = row.document().fields().get(FIELD);
     if (marked instanceof Value.Bool) {

@@ -56,6 +56,10 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
             "sql-undrops-" + stores.context().node().self().id(), THREADS_MAX, WAITING_MAX);
   }
 
+  /**
+   * Finds a dropped table that this class must undrop: one that is still kept, and that SQL has
+   * defined. Empty for any other id, and before the format level at which SQL can undrop tables.
+   */
   @Override
   public Optional<TableSpec> find(int id) {
     return stores
@@ -124,7 +128,9 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
     try {
       undrop = Undrop.run(engine.library(), backfill(store).context(), dropped);
     } catch (SqlException e) {
-      // A client repeats a slow call at another node, and either attempt can win.
+      // A client repeats a slow call at another node, and either attempt can win. The loser no
+      // longer finds the dropped table. store.tables() has only the tables in use, so if this id is
+      // among them, the other attempt has brought the table back, and this one succeeds too.
       if (e.state() == SqlState.UNDEFINED_TABLE
           && store.tables().all().stream().anyMatch(table -> table.id() == dropped.id())) {
         return List.of();

@@ -92,8 +92,10 @@ public final class StoreVerifier {
       throw StoreException.damaged(ColumnFamily.OUTBOX, "it does not end where the metadata says");
     }
     SessionCodec.verify(snapshot, metadata.applied());
-    // Without the rows, the metadata's digest can't be compared. The records outside the runs have
-    // a separate digest for this case.
+    // The metadata's digest covers rows and records together, so it can't be compared if the rows
+    // were skipped. The records outside the runs, those of open transactions, have a separate
+    // digest for this case. A store has that digest only from its first flush into runs on, and
+    // passes without it.
     if (!keyspaces.contains(Keyspaces.ROWS)) {
       if (!RecordsDigest.read(snapshot).orElse(verifier.digest).equals(verifier.digest)) {
         throw StoreException.damaged(ColumnFamily.LOCKS, "the records do not match their digest");

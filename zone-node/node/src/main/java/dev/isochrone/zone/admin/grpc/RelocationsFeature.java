@@ -103,6 +103,8 @@ public record RelocationsFeature(
   private RelocateScopesRequest resolve(RelocateRequest request) throws RefusedException {
     RelocateScopesRequest resolved = RelocationWire.resolve(request, node.directory().get());
     RelocationOrder order = RelocationWire.read(resolved);
+    // An order for a domain never takes rows out of a domain, so this order is for a scope or for a
+    // table.
     if (order.mayLeaveDomain()) {
       Checks.require(
           checkDomainExit.apply(

@@ -46,6 +46,11 @@ public final class RegionWatch {
       this.limit = limit;
     }
 
+    /**
+     * Counts a failed probe. The region is away once {@code SILENCE_MAX} has passed and at least
+     * {@code FAILURES_MIN} probes have failed. A region with more nodes needs as many failures as
+     * it has nodes, because the probes go to its nodes in turn, and each must have had its chance.
+     */
     void onFailure(int nodeCount) {
       isAway = failures.incrementAndGet() >= Math.max(FAILURES_MIN, nodeCount) && limit.isExpired();
     }

@@ -57,6 +57,8 @@ final class Sampler<T> {
     long now = ticker.nanos();
     int rank = Long.numberOfLeadingZeros(hash(events.incrementAndGet()));
     Second<T> second = current;
+    // An event takes the lock only if it may be kept, or if it begins a new second, whose level is
+    // 0 again.
     if (rank >= second.level || now - second.endNanos >= 0) {
       keep(new Kept<>(event, now, rank));
     }

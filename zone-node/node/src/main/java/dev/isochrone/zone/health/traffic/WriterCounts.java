@@ -86,6 +86,7 @@ final class WriterCounts {
       if (found instanceof Outcome.Done<ScopePath> path) {
         Home home = row.home();
         Rows rows = new Rows(table.id(), path.value(), home.region(), home.epoch(), isTenant);
+        // A caller's region that the directory does not have counts as unknown.
         Optional<Region> caller =
             sample.event().caller().filter(region -> directory.region(region).isPresent());
         counts.merge(
@@ -112,8 +113,9 @@ final class WriterCounts {
   }
 
   /**
-   * The rows that would move with this key: all with its home value if the table moves those
-   * together, otherwise its partition key.
+   * The rows that would move with this key. They are all rows with the key's home value if three
+   * things hold: the table moves rows by home value, its home rule reads exactly one column, and
+   * this partition key has not moved alone. Otherwise they are the rows of the partition key.
    */
   private HomeScope scope(Key key) {
     List<KeyColumn> columns = table.placement().rule().columns();

@@ -46,8 +46,13 @@ public final class IdleWire {
 
   /**
    * Encodes a notice. A partition whose last change is before {@code longAgo} takes only one bit.
-   * All such partitions share one time: the latest of theirs, rounded up, which keeps the notice
-   * true.
+   * Its exact time does not matter, because a replica uses a notice only if its own closed
+   * timestamp is later than {@code longAgo}. With {@code MIN}, all partitions keep their exact
+   * times.
+   *
+   * <p>All such long-idle partitions share one time, which is sent as its age in milliseconds
+   * before {@code until}. It is at least the latest of their times, rounded up, so the notice stays
+   * true for each of them.
    */
   private static IdleNotices toProto(IdleNotice notice, HlcTimestamp longAgo) {
     IdleNotices.Builder message =
@@ -59,6 +64,8 @@ public final class IdleWire {
     for (Map.Entry<Integer, HlcTimestamp> since : notice.since().entrySet()) {
       if (longAgo.isAfter(since.getValue())) {
         longIdle.set(since.getKey());
+        // The decoded time has the logical counter 0. The "- 1" rounds up to the next millisecond,
+        // so that this time is not before the real one.
         millis = Math.min(millis, notice.until().millis() - since.getValue().millis() - 1);
       } else {
         message

@@ -63,6 +63,8 @@ public final class OrderedPage {
     this.direction = direction;
     this.rowsMax = rowsWanted < 1 ? most : Math.min(rowsWanted, most);
     this.after = resume.isEmpty() ? Optional.empty() : Optional.of(lastKey(resume));
+    // from(key) includes that key, so an ascending scan finds the last row of the previous page
+    // again, and onRows drops it. to(key) excludes the key.
     ScanRange rest =
         after
             .map(key -> direction == ScanDirection.ASCENDING ? range.from(key) : range.to(key))
@@ -74,6 +76,10 @@ public final class OrderedPage {
             new OrderedScan.Request(table, List.of(rest), 0, direction, rowsMax + 1));
   }
 
+  /**
+   * The last key of the previous page. The token must be exactly the one that this scan would make
+   * for that key, so a token of another table, range or direction is refused.
+   */
   private Key lastKey(Bytes resume) throws RefusedException {
     Refusal invalid =
         Refusal.of(RefusalCode.INVALID_REQUEST, "the resume token is not from this scan");
@@ -113,6 +119,8 @@ public final class OrderedPage {
       return read(deadline);
     }
     int count = Math.min(rows.size(), rowsMax);
+    // The listing is complete only if the scan has ended and this page has all rows that it found.
+    // Otherwise the page has at least one row, whose key goes into the token.
     Bytes resume =
         (scan.hasEnded() && count == rows.size())
             ? Bytes.EMPTY

@@ -49,7 +49,9 @@ public final class Waits {
   public Step<Step.Ok> await(List<TransactionId> present, TimeLimit deadline) {
     holders = List.copyOf(present);
     Set<TransactionId> asked = new HashSet<>();
-    // Follow only older transactions, each once. If a cycle has a younger one, that one gives up.
+    // The search follows only older transactions, which have lower ids, and each only once. So it
+    // finds a cycle only if this transaction is the youngest in it. If a cycle has a younger
+    // member, that member finds the cycle by its own search, and gives up.
     return leadsBack(holders, other -> other.compareTo(id) < 0 && asked.add(other), deadline)
         .then(isInCycle -> {
           boolean isDeadlock = isInCycle && wasInCycle;
@@ -82,6 +84,10 @@ public final class Waits {
             next -> leadsBack(next.stream().flatMap(List::stream).toList(), isFollowed, deadline));
   }
 
+  /**
+   * Asks another transaction's coordinator for the holders that this other transaction waits for. A
+   * coordinator that does not answer counts as not waiting; the next search asks it again.
+   */
   private Step<List<TransactionId>> holdersOf(TransactionId other, TimeLimit deadline) {
     return calls
         .status(other, calls.attempt(deadline))

@@ -49,7 +49,9 @@ record OnePhaseCalls(
     Routes routes = homes.routes();
     homes.admit(write.command().mutations(), leader);
     moveClockPast(write.after());
-    // A repeated write takes no locks: its first attempt may have been applied and have freed them.
+    // A write is repeated if the answer to its first attempt was lost. That attempt may have been
+    // applied and have freed its locks, and another transaction may hold them by now. So a repeated
+    // write takes no locks, which could refuse it although it has committed.
     Step<?> locked =
         write.isRepeated()
             ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
@@ -62,8 +64,13 @@ record OnePhaseCalls(
   }
 
   /**
-   * Logs a joint write. A refusal that certainly had no effect becomes {@code Reply.Aborted}, so
-   * that the coordinator tries two phases, unless a condition has failed.
+   * Logs a joint write. The checks read the disk, so they run on the {@code disk} pool, unless the
+   * calling thread is a {@link WaitingThread} that may block.
+   *
+   * <p>A refusal that certainly had no effect becomes {@code Reply.Aborted}, so that the
+   * coordinator tries two phases. Two refusals stay as they are. With an unknown outcome, the write
+   * may have been applied. With a failed condition, a read of the transaction is outdated, which
+   * two phases can't mend.
    */
   Step<Reply> writeJointly(PartitionReplica first, Call.Joint call, TimeLimit deadline) {
     Routes routes = homes.routes();
@@ -82,8 +89,11 @@ record OnePhaseCalls(
   }
 
   /**
-   * Checks and locks the share of each partition. The fences of table locks are tested after the
-   * share's check has begun, so a fence that is raised in between voids the write.
+   * Checks and locks the share of each partition. The order in the loop matters. {@code
+   * write.check} begins to watch the partition, and only then does {@code lockWrites} test the
+   * fences of table locks. That test finds a fence that was raised before it. Raising a fence later
+   * voids all joint writes whose checks have begun, so that the partitions refuse them. In the
+   * other order, a fence that is raised between the two steps would be missed.
    */
   private Step<?> check(Call.Joint call, JointWrites.Checked write) throws RefusedException {
     moveClockPast(call.after());

@@ -54,6 +54,10 @@ public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long sk
             part(partition, slots.first(), middle), part(partition, middle + 1, slots.last()));
   }
 
+  /**
+   * The rows of this piece in some of its slots. {@code skip} belongs to the first stored row,
+   * which is in the piece's first slot, so only the part with that slot keeps it.
+   */
   private Piece part(int owner, int first, int last) {
     SlotRange some = new SlotRange(first, last);
     return new Piece(

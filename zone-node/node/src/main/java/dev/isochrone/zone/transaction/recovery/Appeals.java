@@ -52,10 +52,15 @@ public final class Appeals {
   }
 
   /**
-   * Logs the promise, and then proposes. A delayed proposal could arrive after the transaction has
-   * ended and its ruling was dropped, and must not become a second ruling. So the proposal has the
-   * number of drops from before the promise, and the directory ignores it if that number has
-   * changed.
+   * Logs the promise, and then proposes.
+   *
+   * <p>A proposal can be delayed. Meanwhile another appeal gets a ruling, the transaction ends, and
+   * the directory drops that ruling. The delayed proposal would then look like the first one, and
+   * become a second, different ruling. To prevent that, the proposal carries the number of drops,
+   * and the directory ignores it if that number has changed.
+   *
+   * <p>The number is read before the promise is logged, so any drop after the promise outdates the
+   * proposal. If the promise shows that the outcome is known already, nothing is proposed.
    */
   private Step<Reply> run(Appeal appeal, int attemptsLeft) {
     var proposal = new Ruling.Proposal(appeal.id(), appeal.wanted(), drops, appeal.homeVersion());

@@ -129,8 +129,12 @@ public final class RowPull {
 
   /**
    * Asks the other region's partition that owns the first slot in the directory. If that refuses,
-   * it asks the partition that gives the owner its slots in a split or merge. The giver keeps the
-   * slots while it must get lost rows back itself, and may be waiting for this region in turn.
+   * it asks the <b>giver</b>: the partition that gives the owner its slots in an unfinished split
+   * or merge.
+   *
+   * <p>A giver that must get lost rows back itself keeps its slots until it has them, so the owner
+   * can't answer meanwhile. The giver may be waiting for rows from this region. If this pull waited
+   * for the owner, the two regions could wait for each other forever.
    */
   private CompletableFuture<Outcome<RestorePage>> read(
       RegionEntry region, RestorePage.Query query) {

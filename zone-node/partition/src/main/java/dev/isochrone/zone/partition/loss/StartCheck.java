@@ -61,6 +61,11 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   /**
    * Refuses writes and strong reads while a peer is unheard, until {@code WAIT_MAX} after the
    * start.
+   *
+   * <p>The wait has two phases. At first the log has closed no time since this replica was opened,
+   * so it is not known yet whether there is a gap. Then a gap is known, and {@code
+   * skipped().before()} is its end: the first time that the log closed after the start. The wait
+   * lasts until the log's closed timestamp is {@code WAIT_MAX} past the end of each unverified gap.
    */
   public Optional<Refusal> checkServing() {
     long recent = gaps.closed().millis() - WAIT_MAX.toMillis();
@@ -76,8 +81,9 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   }
 
   /**
-   * Refuses to give slots away in a split or merge while a peer is unheard. Afterwards no peer
-   * could tell the receiving partition that these slots lack writes.
+   * Refuses to give slots away in a split or merge while a peer is unheard. A peer shows a loss by
+   * a frontier inside a gap of this partition. Once the slots belong to another partition, no peer
+   * could tell that partition that these slots lack writes.
    */
   public Optional<Refusal> checkGive() {
     return unheard.stream()
@@ -105,6 +111,10 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
         : Optional.empty();
   }
 
+  /**
+   * The gaps that not all peers have verified: the gap of this start if the lineage has not stored
+   * it yet, and those in the lineage.
+   */
   private Stream<Gap> unverified() {
     return Stream.concat(gaps.ofStart().stream(), gaps.lineage().unverified().stream());
   }

@@ -77,9 +77,10 @@ public final class PeerCopier {
   }
 
   /**
-   * Whether a row may have to be sent: a multi-master row, whose rule has a policy, a row that
-   * {@code isOwn}, or a row with conflict records. Apply decides again which versions are sent;
-   * this test only keeps most other keys out of the log.
+   * Whether a row may have to be sent. Its table must be known and not dropped, and residency must
+   * let the peer have the row. Besides, it must be a multi-master row, whose rule has a policy, a
+   * row that {@code isOwn}, or a row with conflict records. Apply decides again which versions are
+   * sent; this test only keeps most other keys out of the log.
    */
   private boolean isSent(PartitionMetadata metadata, KeyedRow row) {
     int table = row.key().tableId();
@@ -100,9 +101,16 @@ public final class PeerCopier {
   }
 
   /**
-   * Whether this region sends a row with a home. It does if it is responsible for the row's
-   * version, if the responsible region is leaving the cluster, or if the row may have moved and
-   * {@code sendsMoved} says so.
+   * Whether this region sends a row with a home. It does in three cases:
+   * <ul>
+   * <li>It is the <b>owner</b>, the region that is responsible for the row's version. That is the
+   * writer, unless the writer is leaving or has left the cluster; then {@code owners} decides.
+   * <li>The owner is leaving or has left the cluster itself.
+   * <li>The row may have moved, and {@code sendsMoved} says that this region sends it. A row may
+   * have moved if its version has a home epoch from {@code HomeVersions.FIRST} on, which only a
+   * change of homes gives, if its writer is leaving or has left, or if a relocation has changed its
+   * table's rule.
+   * </ul>
    */
   private boolean isOwn(PartitionMetadata metadata, ActiveRule rule, KeyedRow row) {
     Origin self = metadata.identity().orElseThrow().self().origin();

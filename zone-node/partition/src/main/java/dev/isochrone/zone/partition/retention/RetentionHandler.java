@@ -48,8 +48,12 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
 
   /**
    * Removes rows that this region no longer holds, as after a relocation, and their table's
-   * history. It refuses if the partition has heard of a later home version than the one by which
-   * the rows were chosen, because that version may have brought them back.
+   * history. It skips the rows that a split has given away.
+   *
+   * <p>It refuses if the partition has heard of a later home version than the one by which the rows
+   * were chosen, through its own freeze or in a batch of another region. That later version may
+   * have made this region a holder again, and the command would then remove rows that the region
+   * needs.
    */
   ApplyResult forget(RetentionCommand.Forget command) {
     if (OriginFrontier.heardVersion(state.current()) > command.homeVersion()) {
@@ -87,8 +91,10 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
    * digest, which goes with the rows.
    */
   ApplyResult clear(RetentionCommand.Clear command) {
-    // The count of partition ids has changed, so a split since the sums were made has taken rows
-    // away, and the digests are wrong.
+    // The leader has summed the digests before it proposed the command. partitions() is the
+    // region's number of partition ids after this partition's last split or merge. If that number
+    // has changed, a split has taken rows away since, and the sums are wrong. The command then does
+    // nothing.
     if (command.partitions() != state.split().partitions()) {
       return ApplyResult.Acknowledged.NOTED;
     }

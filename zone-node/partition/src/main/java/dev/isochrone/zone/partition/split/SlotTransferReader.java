@@ -46,7 +46,10 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
           .filter(keyspace -> !keyspace.equals(Keyspaces.LOCKS))
           .toList();
 
-  /** The parent serves writes meanwhile, which wait for each step. */
+  /**
+   * The most entries that one RELEASE step removes. The parent serves writes meanwhile, which wait
+   * for each step.
+   */
   private static final int RELEASED_MAX = 500;
 
   /** A step of the parent, and the position from which to continue. */
@@ -61,6 +64,9 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
    */
   public SplitStep adopt(Bytes after) {
     SlotEntries.Part part = entries().read(after, Keyspaces.ALL, Integer.MAX_VALUE);
+    // A position begins with the index of a keyspace in the list, and that index equals the list's
+    // size once all keyspaces are read. An empty part alone does not mean the end, because a read
+    // also stops after it has examined many entries of other slots.
     if (part.entries().isEmpty() && SlotEntries.index(part.upTo()) == Keyspaces.ALL.size()) {
       return transfer.isMerge()
           ? new SplitStep.Take(after, withoutRowCounts(), sessionIds())
@@ -98,6 +104,11 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
                 parts.split())));
   }
 
+  /**
+   * The ids of the merging child's write sessions. The parent ends the old sessions that are not
+   * among them. The child may have ended such a session and dropped its results, and the parent
+   * could otherwise apply one of its writes a second time.
+   */
   private List<Long> sessionIds() {
     return SessionCodec.read(store).stream().map(SessionRecord::id).toList();
   }

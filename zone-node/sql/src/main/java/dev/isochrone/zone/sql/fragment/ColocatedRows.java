@@ -83,6 +83,11 @@ final class ColocatedRows {
     return last != null ? rows.iterator() : Iterators.concat(rows.iterator(), rest(cursor, keys));
   }
 
+  /**
+   * Returns a cursor at the first key of the range, or at the next key above. It reuses the last
+   * lookup's cursor only if the range begins at or after that lookup's end, because a cursor only
+   * moves forward, and only if at most {@code stepsMax} steps get it there.
+   */
   private RowCursor seek(StoredKeyRange keys) {
     if (last != null && last.keys().to().compareTo(keys.from()) <= 0) {
       RowCursor cursor = last.cursor();

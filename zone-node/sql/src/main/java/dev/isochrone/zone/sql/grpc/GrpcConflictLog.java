@@ -86,6 +86,8 @@ record GrpcConflictLog(NodeParts node, Caller caller, Waiter waiter) implements 
   /** Begins at this node, and follows the redirects. */
   private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
     try (Channels channels = Delegations.channelsFor(node, caller)) {
+      // A refusal can name the node to ask next. If it names none, the next attempt begins at this
+      // node again.
       AtomicReference<Endpoint> next = new AtomicReference<>(node.self().client());
       Outcome<A> outcome =
           waiter.repeat(
@@ -101,7 +103,8 @@ record GrpcConflictLog(NodeParts node, Caller caller, Waiter waiter) implements 
                       .callLeader(method, request));
       if (outcome instanceof Outcome.Refused<A> refused
           && refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
-        // With 40001, applications would repeat it in vain.
+        // A failed condition usually becomes the SQLSTATE 40001, a serialization failure.
+        // Applications would repeat the statement after that error, but in vain here.
         throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error("%s", refused.refusal().message());
       }
       return SqlErrors.valueOf(outcome);

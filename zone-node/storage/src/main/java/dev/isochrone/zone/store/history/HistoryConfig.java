@@ -68,9 +68,11 @@ public record HistoryConfig(
     }
 
     /**
-     * Finds the cut that takes back a version of a row. It does so only if the row has got a new
-     * home in that failover or later, which the home epoch of a {@code greater} version of the row
-     * shows.
+     * Finds the cut that takes back a version of a row, given a {@code greater} version of the same
+     * row. A failover takes a version back only if an heir has got the row, and the home epoch of
+     * the greater version shows whether one has. If both versions have the same epoch, the row has
+     * kept its home. If the greater epoch is below {@code cut.since()}, the home version of the
+     * failover, the row got that home by an earlier move. In both cases the result is empty.
      */
     default Optional<Cut> findCut(
         int tableId, Version version, HlcTimestamp time, Version greater) {

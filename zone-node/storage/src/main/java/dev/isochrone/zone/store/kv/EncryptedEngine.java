@@ -45,6 +45,9 @@ public final class EncryptedEngine implements FileEngine {
   public void write(KvBatch batch, Runnable step) {
     Optional<DataKey> key = keys.primary();
     // The node keeps track of whether its disk may have rows, or keys of rows, in plaintext.
+    // Without an encryption key, values that can contain parts of rows are written in plaintext.
+    // With one, the entries of rows and of conflict records (BY_TABLE) still show the row's primary
+    // key, because the keys of entries are not encrypted.
     if (key.isEmpty() && batch.changes().stream().anyMatch(EncryptedEngine::hasRow)) {
       keys.noteUse(Keyring.PLAIN);
     } else if (batch.changes().stream()
@@ -68,6 +71,7 @@ public final class EncryptedEngine implements FileEngine {
   }
 
   private static KvChange encrypt(KvChange.Put put, DataKey key) {
+    // The 1 leaves one byte free before the ciphertext, for the mark ENCRYPTED.
     byte[] value = key.encrypt(put.value().shared(), place(put.family(), put.key()), 1);
     value[0] = ENCRYPTED;
     return new KvChange.Put(put.family(), put.key(), Bytes.wrap(value));
@@ -81,6 +85,8 @@ public final class EncryptedEngine implements FileEngine {
     try {
       int id = DataKey.idOf(stored, 1);
       Optional<DataKey> dataKey = keys.find(id);
+      // A missing key is reported as a wrong setting. If it counted as damage, the replica would
+      // recover by replacing a store that is intact.
       if (dataKey.isEmpty()) { // Not DAMAGED: a recovery would replace the store.
         throw new StoreException(
             StoreException.Problem.SETTING,

@@ -50,9 +50,12 @@ public record RecordLookup(ReadSource source, RecordKeyspace keyspace) {
     while (true) {
       MemtableView view = source.readableView();
       List<Memtable> memtables = view.oldestFirst();
-      // The first records of each source are enough: as many as asked for, and one more for each
-      // that was removed. Newer sources are merged later, so that they replace older states of a
-      // record. The memtables were captured before the engine snapshot, so no record is missed.
+      // It is enough to read the first records of each source. A removal in a memtable can hide one
+      // record of an older source, so each source gives as many records as asked for, and one more
+      // for each removal. Newer sources are merged later, so that they replace older states of a
+      // record.
+      // A flush can move a record from a memtable to the engine meanwhile. The memtables were
+      // captured before the engine's snapshot is taken, so at least one of the two has that record.
       long enough =
           max
               + memtables.stream()

@@ -75,8 +75,11 @@ public final class FetchedStates {
 
   /**
    * Returns the state that was being installed when the process ended. Deletes states that the last
-   * checkpoint already contains. The checkpoint must decide, because a store may contain an
-   * installed state that its log does not know of yet.
+   * checkpoint already contains.
+   *
+   * <p>The checkpoint must decide, not the store's own position. An install first replaces the
+   * store's content, and then makes a checkpoint of it. After a crash between the two, the store
+   * contains an installed state that its log does not know of yet, and the install must run again.
    *
    * @param checkpointed position of the store's last checkpoint
    */

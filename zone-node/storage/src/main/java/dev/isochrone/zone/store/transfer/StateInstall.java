@@ -66,6 +66,7 @@ public final class StateInstall {
   }
 
   private void add(KvChange.Put put) throws IOException {
+    // A column family without a keyspace holds metadata.
     if (Keyspaces.of(put.family()).isEmpty()) {
       metadataChanges.add(put);
       return;
@@ -119,6 +120,12 @@ public final class StateInstall {
     }
   }
 
+  /**
+   * Checks the stream's entries against its metadata. The outbox must have exactly the changes
+   * after {@code trimmed} up to {@code last}, which their count and the first and last sequence
+   * show. And the metadata of a store that has never applied anything, {@code EMPTY}, must come
+   * without entries.
+   */
   private void requireComplete(PartitionMetadata installed) throws IOException {
     PartitionMetadata.OutboxMarks marks = installed.outbox();
     boolean isOutboxComplete =

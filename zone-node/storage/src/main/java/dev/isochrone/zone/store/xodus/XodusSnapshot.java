@@ -75,7 +75,10 @@ final class XodusSnapshot implements KvSnapshot {
   /** Xodus steps back correctly only because no key of a row is a prefix of another. */
   @Override
   public Iterator<KvEntry> descendingBySlot(StoredKeyRange range) {
-    // The version follows the row's key, so the first entry above the range can belong to it.
+    // A row's entry has the row's key followed by its version as its key. So the first entry at or
+    // above the range's end can still belong to a row inside the range. The walk begins at that
+    // entry, or at the very last one if there is none, and drops the entries whose rows are not
+    // below the end.
     Predicate<Cursor> toEnd = cursor -> seek(cursor, range.to()) || cursor.getLast();
     return Streams.stream(walk(ColumnFamily.ROWS, toEnd, Cursor::getPrev))
         .dropWhile(entry -> RowKey.rowOf(entry.key()).bytes().compareTo(range.to()) >= 0)
