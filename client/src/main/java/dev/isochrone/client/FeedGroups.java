@@ -61,6 +61,9 @@ public final class FeedGroups {
     var feed =
         new Definition(client.table(table).name(), scope.with(new FeedScope.Shard(0, shards)));
     TableName group = GroupTable.nameOf(name);
+    // A group is created in two steps, its table and then its first rows. Each step is skipped if
+    // it is done, so a repeated call completes an interrupted one. The first call of resolve only
+    // checks the start, so that an invalid start leaves no table behind.
     if (client.directory().table(group).isEmpty()) {
       FeedToken unusedCheck = resolve(feed, start);
       var unused = client.schema().createTable(define(name, feed));
@@ -125,7 +128,12 @@ public final class FeedGroups {
 
   /**
    * Defines the group's table. Its positions contain keys, so it gets the residency domain of the
-   * feed's rows. Its home is the client's region, if that is in the domain.
+   * feed's rows. If the feed's range lies within one partition key, that is the domain of that
+   * key's home. Otherwise it is the domain that the feed's scope names, or else that of the whole
+   * table, if there is one.
+   *
+   * <p>The group's home is the client's region if that is in the domain, and otherwise the domain's
+   * first region.
    */
   private TableSpec define(String name, Definition feed) throws RefusedException {
     Directory directory = client.directory();

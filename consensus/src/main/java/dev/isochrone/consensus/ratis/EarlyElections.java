@@ -134,6 +134,11 @@ final class EarlyElections implements ServerInterceptor {
     }
   }
 
+  /**
+   * Stands for election if the member has still heard no leader for the shortest timeout. It does
+   * nothing if this check runs more than half a timeout after it was {@code due}. The whole process
+   * has then paused, so a live leader may only seem silent because its requests are still unread.
+   */
   private void standIfSilent(RaftServer.Division member, Timestamp due) {
     if (due.elapsedTimeMs() > timeout.toMillis() / 2) {
       return; // This process has paused, so the leader's requests may be unread.
@@ -141,6 +146,11 @@ final class EarlyElections implements ServerInterceptor {
     stand(member, timeout);
   }
 
+  /**
+   * Makes a follower a candidate if it has heard no leader for {@code silenceMin}. {@code FOLLOWER}
+   * is empty if the member is no follower, and {@code IS_DUE} is Ratis' own test for an election
+   * timeout. Ratis' lock of the member keeps the role from changing between that test and the step.
+   */
   private static void stand(RaftServer.Division member, Duration silenceMin) {
     TimeDuration silence = TimeDuration.valueOf(silenceMin.toMillis(), TimeUnit.MILLISECONDS);
     try {

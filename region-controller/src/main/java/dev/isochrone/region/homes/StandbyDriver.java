@@ -67,7 +67,9 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
 
   /**
    * Notes that DDL is waiting for regions to pass a fence. Only after such a call may the next
-   * survey bar a region that is away: DDL then goes on without it, and it must not inherit rows.
+   * survey <b>bar</b> a region that is away. DDL then goes on without that region, which may
+   * therefore lack what the DDL has written. So a barred region must not inherit rows at all,
+   * whereas a region that is only avoided still inherits if no other region can.
    */
   public void onFence() {
     hasSeenFence.set(true);
@@ -75,6 +77,9 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
 
   @Override
   protected void attemptAll(GlobalDirectoryState state) {
+    // A survey is useful if other regions could replace a standby. That needs more than two
+    // regions, a transactional table, and a format level with choices. It is also needed while the
+    // directory still has a choice, which may have to end.
     if (pause.isExpired()
         && (StandbyPolicy.hasChoices(state) || !state.homes().versions().standbys().isEmpty())) {
       pause = TimeLimit.in(patience.dividedBy(10), ticker);
@@ -111,6 +116,9 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
         .forEach(node -> speakers.put(node.region(), node.node()));
     GlobalDirectoryState state = controlPlane.global();
     Directory directory = state.directory();
+    // canBar needs a format level with barred regions. It is also false while a staged commit is
+    // decided but has not ended, because the regions for which that commit waits must stay the
+    // same.
     boolean mayBar = hasSeenFence.getAndSet(false) && StandbyPolicy.canBar(state);
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>();
     for (Region region : directory.regions().keySet()) {
@@ -118,6 +126,7 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
           policies.computeIfAbsent(region, any -> new StandbyPolicy(region, patience, ticker));
       choices.put(region, policy.choose(directory, nodes, mayBar));
     }
+    // The directory has no entry for a region that avoids no heir.
     choices.values().removeIf(StandbyChoice.NONE::equals);
     return choices.equals(state.homes().versions().standbys())
         ? waitFor("a region that falls behind or catches up")

@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
  * left.
  *
  * <p>A split or merge begins with a phase of preparation, its <b>copy</b>, in which the giver still
- * serves the slots. The same check precedes that phase, which would otherwise hold up other moves
- * while it waits. Thread-safe.
+ * serves the slots. The same check precedes that phase. Otherwise the copy could begin, and then
+ * wait for a transaction in doubt, and other moves in the region would wait behind it. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {
   /** Completes empty when the command may be proposed; at once if it takes no slots. */
@@ -52,7 +52,11 @@ record SlotHandover(SplitCalls calls) {
         .findFirst();
   }
 
-  /** The giver of a copy that begins, or of a merge that begins with a move of its log. */
+  /**
+   * The partition that will give slots away later, although this command does not change the layout
+   * yet. That is the giver of a copy that the command begins. It can also be a partition whose log
+   * the command begins to move to other nodes, if that partition merges when the move ends.
+   */
   private static Optional<Integer> findLaterGiver(
       RegionDirectoryState before, RegionDirectoryState after) {
     Optional<Integer> copied =

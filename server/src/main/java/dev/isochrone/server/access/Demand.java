@@ -40,7 +40,8 @@ public record Demand(
   /**
    * Adds the action {@code admin} in two cases. Only administrators may read dropped tables,
    * because erasures leave their rows in place. And only they may use a table with row security in
-   * a way that applies no policy ({@code UNFILTERED}).
+   * a way that applies no policy ({@code UNFILTERED}). Such a use is {@code schema}, or one of the
+   * actions of the role {@code WRITER}: {@code read}, {@code write} and {@code delete}.
    */
   public Demand {
     if (target.isDropped() && actions.contains(Action.READ)) {
@@ -120,6 +121,7 @@ public record Demand(
    * only its id, or that it has row security.
    */
   String lack(String call, Rights rights) {
+    // Don't name the table if the request has only its id, and the caller may not see it.
     Target shown = target.isById() && !rights.maySee(target) ? Target.CLUSTER : target;
     String table = shown.table().map(name -> " on the table " + name).orElse("");
     if (actions.isEmpty()) {
@@ -127,6 +129,9 @@ public record Demand(
     }
     List<Action> missing =
         actions.stream().filter(action -> !rights.permits(action, target)).sorted().toList();
+    // Row security has added the action admin to the demand. A caller that may see the table is
+    // told why. For any other caller, admin is left out of the list, because it would reveal the
+    // row security. It stays if it is the only missing action, because the list would be empty.
     if (shown.status() == Target.Status.UNFILTERED
         && !rights.maySee(target)
         && missing.size() > 1) {

@@ -95,8 +95,11 @@ public final class ScramExchange {
         binding.isPresent() ? List.of(WITH_BINDING, PLAIN.getName()) : List.of(PLAIN.getName());
     Map.Entry<String, String> choice = client.choose(offered);
     boolean isBound = choice.getKey().equals(WITH_BINDING);
-    // With "y", the client says that it could bind the channel, but saw no offer. That is refused
-    // if a binding was offered, because the offer was then lost on the way.
+    // The header of the client's first message says whether the login is bound to the TLS
+    // connection. With "p", it is. With "n", the client does not use a binding. With "y", the
+    // client says that it could bind the channel, but saw no offer. That is refused if a binding
+    // was offered, because the offer was then lost on the way: an attacker in the middle may have
+    // removed it.
     Set<String> headers =
         isBound
             ? Set.of(BINDING_HEADER)
@@ -110,6 +113,9 @@ public final class ScramExchange {
     String nonce = first.group(3) + base64(Random.randBytes(NONCE_BYTES));
     String challenge =
         "r=%s,s=%s,i=%s".formatted(nonce, base64(verifier.salt().shared()), verifier.iterations());
+    // The client's last message must repeat its header, followed by the certificate's hash if the
+    // login is bound, and then the whole nonce. After these comes its proof, a signature of all
+    // three messages that only a client with the password can compute.
     ByteWriter channel = new ByteWriter().raw(Bytes.wrap(first.group(1).getBytes(UTF_8)));
     binding.filter(any -> isBound).ifPresent(hash -> channel.raw(Bytes.wrap(hash)));
     String expected = "c=%s,r=%s".formatted(base64(channel.toBytes().shared()), nonce);

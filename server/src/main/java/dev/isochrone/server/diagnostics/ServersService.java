@@ -85,6 +85,7 @@ public final class ServersService extends ServersGrpc.ServersImplBase implements
       forwardToControllers(ServersGrpc.getCollectMethod(), request, request.getServer(), observer);
       return;
     }
+    // With a handler, gRPC ignores an answer to a cancelled call, instead of throwing.
     ((ServerCallStreamObserver<CollectAnswer>) observer).setOnCancelHandler(() -> {});
     try {
       executor.execute(() -> collect(observer));
@@ -120,6 +121,7 @@ public final class ServersService extends ServersGrpc.ServersImplBase implements
       respond(Outcome.refused(unknown), observer);
       return;
     }
+    // With a handler, gRPC ignores an answer to a cancelled call, instead of throwing.
     ((ServerCallStreamObserver<A>) observer).setOnCancelHandler(() -> {});
     Collection<CompletableFuture<Outcome<A>>> responses = controllers.callAll(method, request);
     var _ =
@@ -129,7 +131,9 @@ public final class ServersService extends ServersGrpc.ServersImplBase implements
 
   /**
    * Chooses among the controllers' answers: a success, else a refusal that does not just say that
-   * the request names another server, else {@code unknown}.
+   * the request names another server, else {@code unknown}. A controller says that with {@code
+   * INVALID_REQUEST}. Any other refusal, such as that for an unreachable controller, may concern
+   * the requested one, and so tells the operator more.
    */
   private static <A> Outcome<A> best(
       Collection<CompletableFuture<Outcome<A>>> answers, Refusal unknown) {

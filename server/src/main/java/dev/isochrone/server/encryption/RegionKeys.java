@@ -74,8 +74,11 @@ public record RegionKeys(
   }
 
   /**
-   * Whether these keys are a valid next version of the former ones. They must keep every key with
-   * which nodes may be writing: the former primary key and all later ones.
+   * Whether these keys are a valid next version of the former ones. The version must rise by one,
+   * and neither the primary key nor the newest key may go back. They must also keep every key with
+   * which nodes may be writing: the former primary key and all later ones. If there was no primary
+   * key yet ({@code PLAIN}, which is 0), they must keep all keys from 1 on. Without former keys,
+   * they must be version 1.
    */
   public boolean follows(Optional<RegionKeys> former) {
     return former

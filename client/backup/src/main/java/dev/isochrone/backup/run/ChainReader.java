@@ -103,6 +103,9 @@ final class ChainReader {
     HlcTimestamp before = chain.upTo();
     BackupSource.Page page = source.follow(chain);
     add(page);
+    // Read on at once if the feed is still behind and this page has advanced it, or if the page was
+    // full. Otherwise pause briefly if this round has read any rows, and report an idle table if it
+    // has not.
     boolean isCatchingUp = known.isAfter(chain.upTo()) && chain.upTo().isAfter(before);
     if (isCatchingUp || page.rows().size() >= FULL_PAGE_CHANGES) {
       return Optional.of(Duration.ZERO);

@@ -86,7 +86,8 @@ public record Range(
     Table table = scan.table();
     if (table.isPartitioned()) {
       // In a table with PARTITION BY, tableoid is the OID of the row's partition, which follows
-      // from the partitioning column.
+      // from the partitioning column. The second operand, the scan's last output, serves as the
+      // presence: if an outer join has found no row, it is null, and so is tableoid.
       List<Scalar> operands =
           List.of(
               scan.outputs().get(PartitionMap.positionOf(table)),

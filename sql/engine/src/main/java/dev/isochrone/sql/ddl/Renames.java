@@ -91,6 +91,9 @@ final class Renames {
                         .spec()
                         .name())
                 .orElseThrow();
+    // An object with an owner is an owned sequence. If the name is that of an index, the lookup has
+    // found the index's table, so the two names differ. The last two parts refuse a move out of the
+    // temporary schema, and into it.
     if (object.definition().owner().isPresent()
         || !object.name().equals(name.name())
         || Temporary.has(object.spec())
@@ -145,7 +148,10 @@ final class Renames {
   /** Gives an object another stored name, and the name {@code name} in SQL. */
   private static void move(Edit edit, SqlObject object, TableName stored, String name) {
     TableSpec old = object.spec();
-    // Storing the definition under its old name first gives it an id of its own if it has none.
+    // A definition may have no id of its own. It has none if it was only derived from a table that
+    // was created outside SQL. If it was copied from another table, it still has that table's id
+    // and stored name. edit.put gives both kinds a new id, and recognizes a copy by its stored
+    // name. So store the definition once before the next line replaces that name.
     edit.put(old, object.definition());
     edit.put(
         old.as(old.id(), stored, old.load()),

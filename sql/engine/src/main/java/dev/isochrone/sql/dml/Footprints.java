@@ -48,7 +48,9 @@ public final class Footprints {
 
   /**
    * Whether a command that has just run can be asked for its footprint. Describing a command on
-   * tables can use the transaction, and must not be what begins it.
+   * tables can use the transaction, and would begin it if the run has not. That must not happen, so
+   * such a command is described only if its run has used the transaction already. An {@code
+   * EXPLAIN} is never described, and a query without tables always is.
    *
    * @param hasUsedStore whether the run has used its transaction already
    */

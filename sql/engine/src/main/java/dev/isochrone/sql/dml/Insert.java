@@ -85,6 +85,20 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return firing;
   }
 
+  /**
+   * Takes the rows from the source, and writes them. {@code changed.add} counts a row, checks row
+   * security and computes {@code RETURNING}. It must come before the row's write, which the
+   * subqueries of these expressions must not see.
+   *
+   * <p>Rows that need not be written one by one take one of three ways:
+   * <ul>
+   * <li>With {@code ON CONFLICT}, all rows are collected, and that clause then writes them.
+   * <li>If the statement reads its own table, all rows are collected, and all go through {@code
+   * changed} before the first is written. So neither the source nor a subquery sees a row of this
+   * statement.
+   * <li>Otherwise the rows are written in batches while the source still runs.
+   * </ul>
+   */
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
     Triggers.Firing firing = begin(writer);
@@ -153,7 +167,11 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
 
   /**
    * Reads ahead until it knows whether the insert makes the transaction large, and then returns all
-   * rows. If it does and so closes the table, none of the rows needs a lock.
+   * rows. A large transaction may close the table to all other writers. If that happens before the
+   * first write, none of the rows needs a lock.
+   *
+   * <p>It reads only one batch ahead if that has all rows, or if lifting the limits would change
+   * nothing ({@code rowsLeft} is empty), for example because the table can't be closed.
    */
   private Iterator<@Nullable Object[]> countAhead(
       Iterator<@Nullable Object[]> rows, Execution run) {

@@ -80,7 +80,11 @@ public final class OnlyHome {
     }
   }
 
-  /** Whether a region is the only home, provided that it has the rows which the statement names. */
+  /**
+   * Whether a region is the only home, provided that it has the rows which the statement names. It
+   * is false if the statement inserts tenants, that is, rows of a table with homes by row that has
+   * no parent table.
+   */
   public boolean followsRowsTo(Region home) {
     try {
       return isCandidate()
@@ -156,8 +160,13 @@ public final class OnlyHome {
 
   /**
    * Whether the statement would need no other region if it ran in {@code home}, and gains by
-   * running there. A write always gains. The home of a sequence does not count if the gateway draws
-   * the ids and sends them along.
+   * running there. A write always gains, and a query gains if it is a slow lookup. Besides, {@code
+   * home} must be another region than the gateway's, the transaction's reads must be strong, and
+   * each table must allow the statement to travel there.
+   *
+   * <p>The home of a sequence ({@code SEQUENCE_BLOCK}) does not count if the gateway draws the ids
+   * and sends them along. It does that only if the plan shows the home, and so not with {@code
+   * areRowsThere}.
    *
    * @param areRowsThere whether to assume that {@code home} has the rows which the statement names
    * in tables with homes by row
@@ -179,8 +188,12 @@ public final class OnlyHome {
   }
 
   /**
-   * Whether a statement on this table may be sent to a region. Its text must stay in the residency
-   * domain of its rows.
+   * Whether a statement on this table may be sent to a region. Its text can contain values of rows,
+   * and so must stay in the residency domain of these rows.
+   *
+   * <p>The gateway's region must store all rows of the table that SQL sees here ({@code hasCopy}).
+   * If the table's residency differs by home, the receiving region must also be one of the homes
+   * that a strong read from here would ask.
    */
   private boolean mayTravel(TableSpec table, Region home) {
     Store store = run.context().store();
@@ -190,10 +203,11 @@ public final class OnlyHome {
   }
 
   /**
-   * Whether a query looks rows up, and needs several round trips for that. Reading the first rows
-   * of an index order, as a {@link Shortcut} does for {@code ORDER BY ... LIMIT}, counts as a
-   * lookup. A query that only scans whole tables is not forwarded, because those parts of its plan
-   * run at the partitions anyway.
+   * Whether a query looks rows up, and needs several round trips for that. It looks rows up if one
+   * of its scans reads only homes that follow from the statement's values, or can find its rows by
+   * an index ({@code ways}). Reading the first rows of an index order, as a {@link Shortcut} does
+   * for {@code ORDER BY ... LIMIT}, counts as a lookup too. A query that only scans whole tables is
+   * not forwarded, because those parts of its plan run at the partitions anyway.
    */
   private boolean isSlowLookup(List<RegionNeeds.Need> needs) {
     return needs.stream().mapToInt(RegionNeeds.Need::roundTrips).sum() > 1

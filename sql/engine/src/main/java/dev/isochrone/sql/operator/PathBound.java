@@ -43,10 +43,13 @@ public record PathBound(List<Alternative> alternatives) {
         }
         row.add(value);
       }
+      // The side's own symbol is its strict operator, so only that one excludes the values
+      // themselves.
       if (!symbol.equals(LIKE)) {
         return Optional.of(new Bound(row, !symbol.equals(side.symbol)));
       }
-      // LIKE 'abc%' becomes the range from 'abc' to below 'abd'.
+      // LIKE 'abc%' becomes the range from 'abc' to below 'abd'. If no text lies above all matches,
+      // as for LIKE '%', the upper bound has only the earlier values, and includes them.
       String start = fixedStart((String) row.remove(row.size() - 1));
       Optional<String> text = side == Side.LOWER ? Optional.of(start) : afterAllWith(start);
       text.ifPresent(row::add);

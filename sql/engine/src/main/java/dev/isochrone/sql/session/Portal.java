@@ -131,6 +131,7 @@ public final class Portal {
     if (row == null) {
       hasEnded = true;
       close();
+      // Throw the stored error only once. Later calls say that the cursor has failed.
       if (failure != null) {
         SqlException first = failure;
         failure = failedEarlier();
@@ -161,8 +162,12 @@ public final class Portal {
   }
 
   /**
-   * Reads the rest of a started plan into a spool, and ends the plan. An error in a row waits until
-   * the client arrives at that row.
+   * Reads the rest of a started plan into a spool, and ends the plan. The spool has a memory of its
+   * own, because the plan's memory is released.
+   *
+   * <p>An error that the values of a row have caused ({@code isOfData}), such as a division by
+   * zero, waits until the client arrives at that row. The client first gets the rows before it. Any
+   * other error, such as one of the transaction or the cluster, is thrown at once.
    */
   void drain() {
     if (!isAttached()) {

@@ -94,7 +94,8 @@ public final class TemporaryTables {
 
   /**
    * Returns the cluster's schema with the temporary objects added. It returns the same instance
-   * until either changes.
+   * until either changes. The combined tables have the version -1, which marks tables that are
+   * private to a session.
    */
   Schema over(Schema cluster) {
     if (layers == null || !layers.cluster().equals(cluster)) {

@@ -50,7 +50,11 @@ public final class GroupStalls {
     return stalls;
   }
 
-  /** Takes the position of each group's slowest shard. */
+  /**
+   * Takes the position of each group's slowest shard. A position that has not moved since the last
+   * call keeps the time at which it was first seen. A group is reported as dead only once its
+   * position has stood still for {@code Stalls.PATIENCE}, 30 seconds.
+   */
   synchronized void update(Directory directory, Map<TableSpec, Position> groups, HlcTimestamp now) {
     Map<Integer, Seen> next = new HashMap<>();
     List<Stall> found = new ArrayList<>();
@@ -73,7 +77,12 @@ public final class GroupStalls {
     stalls = List.copyOf(found);
   }
 
-  /** Why no member can get past a position, as far as the directory shows it. */
+  /**
+   * Why no member can get past a position, as far as the directory shows it; empty if it shows no
+   * such gap in the feed. Either the table is gone, or the position is older than the table's
+   * history. A dropped table that is still kept does not count as gone if it was replaced, for
+   * example by a load, in a way that lets the feed continue in its successor.
+   */
   private static Optional<String> findGap(
       Directory directory, Position position, HlcTimestamp now) {
     FeedToken token = position.findToken().orElse(null);

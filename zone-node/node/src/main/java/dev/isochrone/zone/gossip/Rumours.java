@@ -93,6 +93,7 @@ final class Rumours {
     if (isSuspected(receiver)) {
       subjects.add(receiver);
     }
+    // The limit leaves room for the suspicion of the receiver, and for the repeated suspicion.
     List<NodeId> fresh =
         sendsLeft.entrySet().stream()
             .sorted(Map.Entry.<NodeId, Integer>comparingByValue().reversed())

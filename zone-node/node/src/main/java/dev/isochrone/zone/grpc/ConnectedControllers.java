@@ -63,6 +63,11 @@ public record ConnectedControllers(
     return lease.check(homeVersion);
   }
 
+  /**
+   * Refuses if this node has been without its region lease for so long that clients should use
+   * another node. It never refuses before the node has a directory. Nor does it below the format
+   * level at which all nodes know the option that turns this off.
+   */
   @Override
   public Optional<Refusal> checkInService() {
     return cache
@@ -81,6 +86,11 @@ public record ConnectedControllers(
     return health.status();
   }
 
+  /**
+   * Refuses if the controllers' directory has <b>reverted</b>: a controller has started from older
+   * disks, and another server knows a newer directory. The controllers then refuse all changes of
+   * tables, domains and regions.
+   */
   @Override
   public Optional<Refusal> changesRefused() {
     return cache.refusal().filter(refusal -> refusal.code() == RefusalCode.DIRECTORY_REVERTED);

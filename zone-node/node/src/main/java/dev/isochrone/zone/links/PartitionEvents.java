@@ -39,6 +39,8 @@ final class PartitionEvents {
     for (Peer peer : peers) {
       PeerProgress former = before.peers().get(peer.origin());
       PeerProgress progress = after.peers().getOrDefault(peer.origin(), UP_TO_DATE);
+      // Report the need only when it is new: the peer has just been added with a copy, which may
+      // have begun already, or it has just entered the state in which it waits for a copy.
       boolean hasJoined = former == null && progress.lacksRows();
       if (hasJoined || (needsCopy(progress) && (former == null || !needsCopy(former)))) {
         events.add("%s needs a copy of all rows".formatted(peer.region()));
@@ -75,6 +77,12 @@ final class PartitionEvents {
     }
   }
 
+  /**
+   * Reports the stages that the copy for an active peer has reached between two states; that can be
+   * several. {@code lacksRows} says that the peer has a copy. The copy is new if the peer was
+   * waiting for one before, or if it begins at another position of the outbox than the former copy.
+   * The stages of a former copy don't count for a new one.
+   */
   private static void addCopy(
       PeerProgress before, PeerProgress after, Peer peer, List<String> events) {
     boolean isNew =
@@ -91,6 +99,11 @@ final class PartitionEvents {
     }
   }
 
+  /**
+   * Reports the seal of a departed region, and the beginning of the relay. A seal makes the relay
+   * due. The relay has begun when it no longer awaits its first step, although it did before, or
+   * although the seal is new.
+   */
   private static void addSeal(
       Departures before, Departures after, Departure departure, List<String> events) {
     boolean isNew = departure.isSealed() && !before.isSealed(departure.origin());
@@ -106,11 +119,19 @@ final class PartitionEvents {
     return peer.state() == State.NEEDS_BOOTSTRAP;
   }
 
+  /**
+   * Whether the peer has a copy, and the partition has passed the copy's first key or is no longer
+   * adding rows to the outbox.
+   */
   private static boolean hasSentRows(PeerProgress peer) {
     return peer.copy().filter(copy -> !peer.isCopying() || !copy.copied().isEmpty()).isPresent();
   }
 
-  /** Whether the peer gets no copy, or has acknowledged the outbox up to the end of its copy. */
+  /**
+   * Whether the peer gets no copy, or has acknowledged the outbox up to the end of its copy. A copy
+   * that has added nothing to the outbox ends where it begins. It counts only once the peer has
+   * acknowledged a later change.
+   */
   private static boolean hasAllRows(PeerProgress peer) {
     return peer.copy()
         .map(copy -> peer.acknowledged() >= copy.end() && peer.acknowledged() > copy.begin())

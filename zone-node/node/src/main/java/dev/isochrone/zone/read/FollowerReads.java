@@ -47,8 +47,15 @@ final class FollowerReads {
   Optional<Outcome<ReadAnswer>> tryRead(LocatedRow row, ReadRequest request, Reader reader) {
     ReadLevel level = request.levelFor(row.table());
     Optional<PartitionReplica> replica = replicas.findReadable(row.partition().id());
-    // The local replica can't serve if this region has no copy of the row, if it still lacks its
-    // first copy or the rows of a load, or if it lacks what the session has seen.
+    // The local replica can't serve in these cases, in the order of the tests:
+    //   - This node has no readable replica of the partition.
+    //   - The row's residency does not allow it in this region.
+    //   - The table limits its copies, and has none in this region.
+    //   - This region has joined the cluster later than a region that writes the row, and has not
+    //     received the first copy of all that region's rows yet.
+    //   - A load has published the table without waiting for this region, and the replica may
+    //     still lack its rows.
+    //   - The read belongs to a session, and the replica lacks what that session has seen.
     if (replica.isEmpty()
         || !row.mayBeIn(region)
         || row.isNotCopiedTo(region)
@@ -86,6 +93,10 @@ final class FollowerReads {
             request.header().sessionToken().orElseThrow()); // Checked by validateSession.
   }
 
+  /**
+   * Whether the result of a read may be returned. That holds for a level without a bound of
+   * staleness, and for any refusal. Otherwise the answer must state a staleness within the bound.
+   */
   private static boolean isFreshEnough(Outcome<ReadAnswer> outcome, ReadLevel level) {
     return level.stalenessMax().isEmpty()
         || outcome.fold(

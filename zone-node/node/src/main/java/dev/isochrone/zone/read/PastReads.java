@@ -100,6 +100,12 @@ record PastReads(
     return threads.run(() -> page(row, request, header));
   }
 
+  /**
+   * Reads one page of a row's versions, the newest first. It asks the history for one version more
+   * than the limit, to learn whether another page follows. Such a page continues before {@code
+   * last}, the last version that this one has passed, even if that version was hidden. A row whose
+   * subject was erased has no versions.
+   */
   private VersionPage page(LocatedRow row, VersionsRequest request, AnswerHeader header)
       throws FormatException, RefusedException {
     PartitionReplica replica =
@@ -114,6 +120,7 @@ record PastReads(
         sealer.isErased(key)
             ? List.of()
             : replica.store().history().versions(key, request.before(), limit + 1).orThrow();
+    // A split or merge may have given the row away during the read, which could then lack versions.
     Checks.require(OwnSlots.check(replica.metadata(), key));
     HlcTimestamp floor = moments.floor(row.table(), replica);
     List<VersionPage.Entry> entries = new ArrayList<>();

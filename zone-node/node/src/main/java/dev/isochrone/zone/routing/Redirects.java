@@ -62,8 +62,9 @@ public record Redirects(NodeId self, RowRouter router) {
   /** Completes the refusal of a request for rows with this home and slot. */
   public Refusal complete(Refusal refusal, RequestHeader header, Region home, Slot slot) {
     if (refusal.code() == RefusalCode.NO_LEADER && header.noForward()) {
-      // The caller must not wait for a leader at a node without a replica, because such a node
-      // never learns of the leader. Send it to a replica.
+      // NO_LEADER tells the caller to wait and ask this node again, and with noForward this node
+      // must not pass the request on. If this node has no replica of the slot, it never learns of
+      // the leader, so the caller would wait in vain. Send the caller to a replica instead.
       List<NodeEntry> replicas = router.replicas(router.localRegion(), slot, header.id());
       return replicas.isEmpty() || replicas.stream().anyMatch(this::isSelf)
           ? refusal

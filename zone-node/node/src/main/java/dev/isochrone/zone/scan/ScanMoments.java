@@ -43,7 +43,8 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
 
   /**
    * The latest moment that all local replicas of the rows can serve. Replicas on other nodes may
-   * have to wait for it.
+   * have to wait for it. A scan has a {@code home()} if it lies within one partition key, and so
+   * reads one partition. Any other scan reads all partitions of this region that have slots.
    */
   private HlcTimestamp snapshot(LocatedScan scan) {
     Stream<Integer> partitions =
@@ -74,11 +75,15 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
   }
 
   /**
-   * Refuses a moment that the replica can't serve. Each replica has its own history, so if this
-   * replica is not in the home region or not the leader, the refusal sends the caller there.
+   * Refuses a moment that the replica can't serve. Each replica has its own history, so another one
+   * may be able to serve it. The refusal therefore sends the caller to the rows' home, if they have
+   * a single one in another region. Otherwise a follower sends the caller to its leader. Only a
+   * leader that knows no better region gives its own reason.
    *
    * <p>A strong scan of the present can need history too. While a staged commit writes its patch,
-   * the scan must not see that patch, and so reads the former versions of the patched rows.
+   * the scan must not see that patch, and so reads the former versions of the patched rows. {@code
+   * hiddenFrom} is present in that case, and the scan is refused if the replica's history begins
+   * after the patch did.
    */
   Optional<Refusal> check(LocatedScan scan, PartitionReplica replica) {
     if (new Visibility(scan.table()).hiddenFrom(scan.level()).isPresent()) {

@@ -41,6 +41,10 @@ final class LockedTables {
   /**
    * Registers this node with a home of a table. So this node learns the table's strong locks, and
    * their future holders learn of this node. Returns false if the homes are silent.
+   *
+   * <p>A success is remembered in {@code ready}, which begins empty with each version of the
+   * directory. A table that is not transactional needs no visit, because all nodes vote on its
+   * strong locks.
    */
   boolean visit(LockName name, Waiter waiter) {
     Set<LockName> ready = context.locks().readyAt(context.directory().version());
@@ -61,6 +65,8 @@ final class LockedTables {
    */
   void address(OwnClaim own, Waiter waiter) {
     Set<Region> homes = homesOf(own.get().name());
+    // Refuse if a home is away. The lock would otherwise block the table's writers, only for its
+    // statement to fail later because of that home.
     find(own.get().name()).ifPresent(table -> context.requirePresent(table, homes, waiter));
     own.setTableHomes(homes);
     if (!isTransactional(own.get().name())) {
@@ -68,7 +74,11 @@ final class LockedTables {
     }
   }
 
-  /** Call it when a claim has begun to exclude writers. */
+  /**
+   * Call it when a claim has begun to exclude writers. It waits for the commits that have already
+   * prepared rows of the table, and then notes the present time of each of the homes' partitions.
+   * Only transactional tables with a definition of SQL are watched.
+   */
   void watch(OwnClaim own, Waiter waiter) {
     LockName name = own.get().name();
     if (isTransactional(name) && is(name, table -> table.attributes().hasDefinition())) {
@@ -88,8 +98,12 @@ final class LockedTables {
   }
 
   /**
-   * Whether a write has got past one of the watched locks, or may have come from a skipped node:
-   * one that was silent when the lock was granted, and so may not know of it.
+   * Whether a write has got past one of the watched locks, or may have come from a <b>skipped</b>
+   * node: one that was silent when the lock was granted, and so may not know of it.
+   *
+   * <p>The leaders of the homes' partitions report the table's last write. After a restart, split
+   * or merge, a leader may be unable to tell whether the table was written. The table then counts
+   * as written only if the lock has skipped a node.
    */
   boolean isAnyWritten(Waiter waiter) {
     return !watches.isEmpty()

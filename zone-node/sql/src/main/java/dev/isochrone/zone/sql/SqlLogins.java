@@ -45,6 +45,9 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
     if (isEnabled && !isByCertificate) {
       ask(caller, user, tls, client);
     }
+    // Record a successful login by certificate or token in the audit log. The check of a password
+    // or SCRAM proof has written its own record, and admit records a caller without valid
+    // credentials.
     if (isEnabled
         && !caller.hasPassword()
         && caller.identity().isPresent()) { // Logins by password have their record.
@@ -65,6 +68,10 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
    */
   private void ask(Caller caller, String user, Optional<SSLSession> tls, Prompt client) {
     PasswordKey key = ScramExchange.keyOf(access.policy(), user);
+    // SCRAM needs a node that uses it, and a user whose password is stored with a SCRAM verifier.
+    // It can't carry a token, so the user name under which tokens are sent is exempt. An unknown
+    // user has a decoy key with a verifier, so the challenge does not reveal that the user is
+    // unknown.
     if (usesScram && key.scram().isPresent() && !user.equals(TOKEN_USER)) {
       Optional<String> signature = ScramExchange.run(key.scram().get(), tls, client);
       require(

@@ -30,9 +30,14 @@ import java.util.function.Supplier;
 
 /**
  * The copies in a partition of another region, read over {@code isochrone.internal.v1.Copies}, to
- * compare them with the rows of their home. The digests always cover the versions up to that
- * partition's frontier, so {@code digests} ignores its {@code cut}. Thread-safe; {@code digests}
- * and {@code list} block until there is an answer.
+ * compare them with the rows of their home. Thread-safe; {@code digests} and {@code list} block
+ * until there is an answer.
+ *
+ * <p>A <b>digest</b> is a checksum of a range of rows. Both sides must compute it over the same
+ * versions, although the copies lag behind. So the copies go first: their digests always cover the
+ * versions up to their partition's frontier, and the answer names that time. The caller passes it
+ * to the home's side as the {@code cut}, which is unrelated to the cut of a failover. This class
+ * therefore ignores the {@code cut} of {@code digests}.
  */
 public final class GrpcCopies implements RowSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -83,8 +83,9 @@ record DeparturesService(
   private CompletableFuture<Optional<Refusal>> flush(FlushRequest request) throws RefusedException {
     DepartureFlush flush = read(request);
     PartitionReplica leader = findLeader(request);
-    // The partition has been split, but the controller does not know of that yet. Refuse, so that
-    // the controller later flushes the new partition too.
+    // The request says how many partitions the controller flushes in this region; 0 means unknown.
+    // If this partition knows of more, it has been split, and the controller does not know of that
+    // yet. Refuse, so that the controller later flushes the new partition too.
     if (request.getPartitions() > 0
         && leader.metadata().parts().split().partitions() > request.getPartitions()) {
       return CompletableFuture.completedFuture(Optional.of(SPLIT));

@@ -87,7 +87,11 @@ public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesI
     return found.toOptional().map(replica -> replica.store().historyLog());
   }
 
-  /** Takes no further calls. */
+  /**
+   * Takes no further calls. It does not interrupt a running read, because the read of a first page
+   * syncs the history to the disk. An interrupt would fail that sync, and the history would count
+   * as damaged. That would raise its floors, so that the replica serves less of the past.
+   */
   public void close() {
     thread.shutdown(); // An interrupt would fail a sync, and so raise floors.
   }

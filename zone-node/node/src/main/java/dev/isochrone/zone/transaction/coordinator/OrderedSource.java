@@ -89,6 +89,10 @@ sealed interface OrderedSource {
           keys);
     }
 
+    /**
+     * The next buffered key. Without buffered rows, it is the near end of the unread range, which
+     * is a bound and need not be the key of a row.
+     */
     @Override
     public Optional<StoredKey> head() {
       if (!rows.isEmpty()) {
@@ -115,7 +119,11 @@ sealed interface OrderedSource {
               < pageBytes;
     }
 
-    /** Adds a page that was read. After the last page, the unread range is empty. */
+    /**
+     * Adds a page that was read. A page that had no room for all rows names its last key as {@code
+     * cutAfter}, and the keys after that one stay unread. After the last page, the unread range is
+     * empty.
+     */
     Stored with(Reply.Rows page) {
       return new Stored(
           range,

@@ -120,6 +120,11 @@ final class PayloadFile {
     file = next;
   }
 
+  /**
+   * Appends the payloads of these writes to a file, from the heap or from the present file. The
+   * writes are changed only after all payloads are flushed. So if a full disk refuses one, each
+   * write still finds its payload where it was.
+   */
   private void move(List<BufferedWrite> writes, TemporaryFile to) throws RefusedException {
     long position = to.size();
     for (BufferedWrite write : writes) {

@@ -72,8 +72,12 @@ public record LastVersions(
   }
 
   /**
-   * This node's replica with a copy of the row, if there is one. Refuses if that replica may not
-   * have received the deletion yet.
+   * This node's replica with a copy of the row. Empty if this node has no readable replica of the
+   * row's slot, or if this region does not store the rows of that home ({@code holds}).
+   *
+   * <p>Refuses if the replica's answer could still change. That is so while the replica is copying
+   * history from another replica, and while its safe time is before {@code upTo}, so that it may
+   * not have received the deletion yet.
    */
   private Optional<PartitionReplica> replicaOf(Routes routes, LocatedRow row)
       throws RefusedException {

@@ -59,7 +59,12 @@ public final class Refusals {
     return asConflict("", cause);
   }
 
-  /** The same with some words before the message. */
+  /**
+   * Like the other {@code asConflict}, with some words before the message. If the cause is
+   * transient or has an unknown outcome, the transaction has waited in vain, and the result is
+   * {@code gaveUp}. {@code LOCKED} is the exception: it becomes a real conflict, as all other
+   * causes do.
+   */
   public static Refusal asConflict(String prefix, Refusal cause) {
     return isTransientOrUnknown(cause) && cause.code() != RefusalCode.LOCKED
         ? gaveUp(prefix + cause.message())
@@ -106,7 +111,12 @@ public final class Refusals {
         || refusal.message().endsWith(HomeRefusals.ROUTED_BEFORE_FREEZE.message());
   }
 
-  /** Whether only a node in the rows' residency domain can serve the caller. */
+  /**
+   * Whether only a node in the rows' residency domain can serve the caller. Such a refusal is
+   * {@code NOT_HOME} with the endpoint of a node to ask instead. It also passes {@code
+   * isTransient}, but repeating the call from this node can't help, so a loop that repeats
+   * transient refusals must test for it.
+   */
   public static boolean isForOtherDomain(Refusal refusal) {
     return refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isPresent();
   }

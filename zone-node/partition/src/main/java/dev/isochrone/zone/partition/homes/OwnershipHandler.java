@@ -64,13 +64,20 @@ public final class OwnershipHandler {
     if (leaves && state.hasTransactions()) {
       return new ApplyResult.Refused(DepartureRefusals.HAS_TRANSACTIONS);
     } else if (leaves && state.lineage().mayHaveOlderDisks()) {
-      // The links of a region that leaves verify nothing, so older disks would go unnoticed.
+      // Only a peer can reveal that this partition has started from older disks, and the links of a
+      // region that leaves no longer make that comparison. So the departure must wait until the
+      // peers have verified the start, or lost changes would go unnoticed.
       return new ApplyResult.Refused(StartCheck.UNVERIFIED);
     }
     departures = departures.with(command.departure());
     if (command.departure().isSealed()) {
       outbox.removePeer(command.departure().origin());
     }
+    // A new seal has made a relay due. The relay has two jobs. It sends the sealed region's
+    // versions to the peers. It also turns the conflict records that a lost region has left
+    // undecided into lost writes, so a partition that keeps such records needs it even without
+    // peers. Cancel it if it has neither job, or if this region itself is sealed, so that no other
+    // region takes its changes.
     boolean needsRelay = ApplyContext.of(state).hasPeers() || departures.keepsUndecided();
     if (!needsRelay || departures.isSealed(state.identity().get().self().origin())) {
       departures = departures.relayedUpTo(Optional.empty()); // No region would take it.
@@ -94,8 +101,10 @@ public final class OwnershipHandler {
   }
 
   /**
-   * Prepares the partition for the loss of a region. From now on it keeps the replaced versions of
-   * other regions, until these regions have decided whether they are lost writes.
+   * Prepares the partition for the loss of a region. When a version of a multi-master row is
+   * replaced, only the region that wrote it decides whether it is a lost write, and that region can
+   * be lost before it has decided. So from now on the partition keeps the replaced versions of
+   * other regions as <b>undecided</b> conflict records, until these regions have decided.
    */
   ApplyResult keepUndecided(OwnershipCommand.KeepUndecided keep) {
     departures = departures.keepingUndecided();
@@ -122,6 +131,9 @@ public final class OwnershipHandler {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();
     }
+    // This region was failed over after the log's last freeze. The sessions keep the results of
+    // writes, to answer repeated requests. Suppose that a write was applied here but never reached
+    // the heir, and its client repeats it. The kept result would acknowledge a lost write.
     if (command.failedOverAt() > freeze.homeVersion()) {
       sessions.forgetResults(); // The heir may lack these writes; never confirm them again.
     }

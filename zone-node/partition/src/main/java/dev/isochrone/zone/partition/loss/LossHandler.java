@@ -41,7 +41,11 @@ public final class LossHandler {
     return lineage;
   }
 
-  /** Records a loss if the outbox has another change at the peer's position, or ends before it. */
+  /**
+   * Records a loss if the outbox has another change at the peer's position ({@code replaced}), or
+   * ends before it. The leader has reported that the outbox ends too early, but it may not have
+   * applied its whole log then, so this method checks that again.
+   */
   ApplyResult changesLost(LossCommand.ChangesLost lost) {
     // A position from before the last renumbering belongs to a loss that has already ended.
     boolean isCurrent = !lineage.isBeforeRenumbering(lost.position());
@@ -52,8 +56,12 @@ public final class LossHandler {
   }
 
   /**
-   * Goes on after a loss, for an operator. With {@code OF_PEER}, it is a peer that has lost changes
-   * which this outbox no longer has.
+   * Goes on after a loss, for an operator. It ends the loss at the command's position, and
+   * renumbers the outbox. If the loss is marked as too old, it only clears that mark, and the loss
+   * stays until the rows are restored.
+   *
+   * <p>With {@code OF_PEER}, it is a peer that has lost changes which this outbox no longer has.
+   * The outbox is then renumbered so that a peer at any position gets what is left.
    */
   ApplyResult acceptLoss(LossCommand.AcceptLoss accepted) {
     lineage =
@@ -73,7 +81,10 @@ public final class LossHandler {
 
   /**
    * Notes an unverified gap if this entry skips the time at which the leader's replica was opened,
-   * because the log has then been stopped.
+   * that is, if that time lies between the log's previous closed timestamp and this entry's. For
+   * example, the log last closed 10:00, the replica was opened at 12:00, and this entry closes
+   * 12:01. The log may have been stopped all that time, or the disks may be older ones that lack
+   * its entries. Only the peers can tell.
    */
   ApplyResult started(LossCommand.Started command) {
     Lineage.Gap gap = TimeGaps.between(state.before(), state.closed());
@@ -100,8 +111,17 @@ public final class LossHandler {
   }
 
   /**
-   * Ends the loss, unless a merge has added slots that were not restored. Every peer gets a copy of
-   * all rows, because it may lack some that came back from another peer.
+   * Ends the loss, and renumbers the outbox. Every peer gets a copy of all rows, because it may
+   * lack some that came back from another peer.
+   *
+   * <p>The command has no effect in three cases:
+   * <ul>
+   * <li>The loss at its position is not the present one.
+   * <li>The layout version is no longer that of the restored slots. A merge may have added slots
+   * that were not restored.
+   * <li>The partition is still taking over the slots of another one ({@code isTaking}). The copy
+   * for the peers would miss the rows that are yet to come.
+   * </ul>
    */
   ApplyResult endRestore(LossCommand.EndRestore end) {
     if (lineage.lossPosition() == end.position()

@@ -58,9 +58,11 @@ public record TimeGaps(
   public TimeGaps after(PartitionMetadata before, PartitionMetadata state) {
     HlcTimestamp next = state.time().closed();
     if (before.identity().isEmpty() || state.lineage().offset() != lineage.offset()) {
-      // Begin anew after a loss, and as long as the partition had no identity, which means that it
-      // had not got its first state. When the child of a split gets its identity, its closed
-      // timestamp goes back to the time at which it took over its slots.
+      // Begin anew, without gaps, after a loss has ended. Do the same as long as the partition had
+      // no identity, which means that it had not got its first state. Its closed timestamp is no
+      // base for a gap until then: when the child of a split gets its identity, that timestamp goes
+      // back to the time at which it took over its slots.
+      // The start stays if there is still no identity, or if the log has not closed a later time.
       return of(state, start.filter(time -> state.identity().isEmpty() || !next.isAfter(time)));
     }
     long nextTerm = next.isAfter(closed) ? state.applied().term() : term;
@@ -70,8 +72,9 @@ public record TimeGaps(
             : Stream.concat(Stream.of(between(before, next)), gaps.stream())
                 .limit(GAPS_MAX)
                 .toList();
-    // Keep the start while the log has not passed it, or while it lies in a gap that is not stored
-    // yet.
+    // Keep the start while the log has not passed it, or while it lies in a gap that is only in
+    // memory: ofStart then names that gap, so that the leader logs it. Drop the start once the
+    // lineage has stored a gap around it, or if the log has passed it without a gap.
     Optional<HlcTimestamp> open =
         start
             .filter(time -> !next.isAfter(time) || find(newest, time).isPresent())

@@ -26,10 +26,14 @@ import java.util.Map;
  * The times up to which tombstones and conflict records are old enough to be removed. Each time is
  * inclusive.
  *
+ * <p>A tombstone must stay as long as an older version of its row can still arrive, because that
+ * version would bring the row back.
+ *
  * @param rows the limit for tombstones of rows that have never left their first home
  * @param conflicts the limit for conflict records, compared with the later of their two writes
  * @param multiMaster the limit for tombstones of multi-master rows and moved rows. Several regions
- * send versions of these rows, so it is {@code rows}, but at most the {@link DeletionHorizon}
+ * send versions of these rows, so it is {@code rows}, but at most the {@link DeletionHorizon}: the
+ * time up to which no region can still deliver a version that a deletion has replaced
  * @param otherLww replaces {@code multiMaster} for deletions that other regions wrote in {@code
  * lww} tables. These stay twice as long, so that the deleting region forgets them first. Otherwise
  * this region could write the row without a trace of the deletion, and the deleting region would
@@ -48,8 +52,13 @@ record Expiry(
 
   /**
    * Returns a copy whose limit {@code rows} is at most the frontier of each other region that has
-   * split a partition. A deletion can come by the link of the child partition, while the parent's
-   * link still has an older version of the row to bring.
+   * split a partition. A cursor shows that by a layout version above 1, which is a region's first
+   * layout. Removed regions don't count, because nothing more is taken from them.
+   *
+   * <p>After a split, the versions of one row can come over two links. The deletion can come by the
+   * link of the child partition, while the parent's link still has an older version of the row to
+   * bring. Without the tombstone, that version would bring the row back. Once the whole region's
+   * frontier has reached the deletion, all older versions have arrived.
    */
   Expiry afterSplits(PartitionMetadata metadata) {
     HlcTimestamp newest = rows;

@@ -43,6 +43,11 @@ public final class RepeatedVersions {
     return new RowVersion.CauseOf(Cause.RE_HOME, id.toBytes());
   }
 
+  /**
+   * The time at which a patch has written this row's content; no bytes if no patch has. If the row
+   * is itself a rewrite, that time is what follows the source in its id, so it survives a chain of
+   * rewrites.
+   */
   private static Bytes patchTimeOf(RowVersion row) {
     Bytes id = row.cause().id();
     if (row.cause().cause() == Cause.PATCH) {
@@ -99,8 +104,15 @@ public final class RepeatedVersions {
 
   /**
    * Whether the row's content is older than a lost version, so that a replay would replace no newer
-   * write. A row that an heir has completed during a cut has a newer stamp, but also counts if its
-   * transaction committed before the lost version.
+   * write. That is so in two cases:
+   * <ul>
+   * <li>The version whose content the row has is older than the lost one, or there was no row.
+   * <li>An heir has <b>completed</b> the row: a transaction of the failed region had committed, but
+   * its version of this row had not arrived, so the heir wrote it. Such a version has a new stamp,
+   * which lies between the time of a cut and that cut's end ({@code hides}). The stamp makes the
+   * content look newer than it is. So the row counts if its {@code time()}, which is the
+   * transaction's commit time, is before that of the lost version.
+   * </ul>
    */
   public static boolean precedes(RowVersion row, RowVersion lost, List<Cut> cuts) {
     return content(row).filter(source -> source.compareTo(lost.version()) >= 0).isEmpty()

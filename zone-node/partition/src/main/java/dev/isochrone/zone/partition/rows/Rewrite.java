@@ -72,6 +72,11 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**
    * Completes a write of a committed transaction; empty if the row already has that write, or a
    * later one.
+   *
+   * <p>The failed region had committed the transaction, but its version of this row may not have
+   * reached the heir. The row has the write or a later one if its content was written at the commit
+   * time or after it. The new version keeps the commit time in its cause, and {@code row.time()}
+   * returns that time, so a repeated call finds the write done.
    */
   public static Optional<Rewrite> redo(
       Mutation write,

@@ -41,7 +41,12 @@ record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
   /** A part ends after looking at this many entries, even if it has taken none. */
   private static final int EXAMINED_MAX = 20_000;
 
-  /** Marks the index in the positions of a transfer that began with SYNC. */
+  /**
+   * Marks the index in the positions of a transfer that began with SYNC. Each later position keeps
+   * the mark, so that the last step of a merge still sees it. That step must know, because SYNC
+   * puts no rows into the taker's outbox: a peer that lacks some of these rows then needs a copy of
+   * all rows.
+   */
   private static final int AFTER_SYNC = 0x20;
 
   /** Entries, and the position after them. */
@@ -108,7 +113,8 @@ record SlotEntries(KvSnapshot store, List<SlotRange> slots) {
 
   /**
    * The least key after this row that can be in the slots: the start of their next range in the
-   * same table, or else the start of the next table.
+   * same table, or else the start of the next table. Stored keys are ordered by table, and then by
+   * slot. The ranges in {@code slots} must ascend.
    */
   private Bytes nextGiven(StoredKey key) {
     for (SlotRange range : slots) {

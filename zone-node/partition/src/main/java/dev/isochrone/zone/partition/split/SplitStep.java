@@ -33,7 +33,11 @@ public sealed interface SplitStep {
    * @param taker the other one, with all slots that it will have
    */
   record Give(PartitionIdentity kept, PartitionIdentity taker) implements SplitStep {
-    /** Whether a partition with this identity has yet to give the slots away. */
+    /**
+     * Whether a partition with this identity has yet to give the slots away. Its layout version
+     * must be older than that of {@code kept}, so that a repeated or late step has no effect. It
+     * must also still own a slot that {@code kept} lacks.
+     */
     boolean isDueFor(PartitionIdentity own) {
       return own.layoutVersion() < kept.layoutVersion()
           && !own.slots().stream().allMatch(kept::covers);

@@ -84,6 +84,11 @@ public final class RowArrivals {
     }
   }
 
+  /**
+   * Notes that a freeze has replaced a home version. It may complete the moves of any later
+   * version, so {@code ofMoves} must return the new time for all of them. The entries from {@code
+   * replaced} on have earlier times and would hide the new entry, so they are removed.
+   */
   private synchronized void onFreeze(int replaced, HlcTimestamp closed) {
     freezes.tailMap(replaced).clear();
     freezes.put(replaced, closed);
@@ -100,8 +105,10 @@ public final class RowArrivals {
   }
 
   /**
-   * The least home version among this log's freeze and the senders' replaced freezes, before the
-   * entry.
+   * The home version under which an entry's freezes are noted. It is the least of these, as they
+   * were before the entry: the version of this log's own freeze, even if the entry has not changed
+   * it, and the version of each sender whose freeze the entry has replaced. A version that is too
+   * low is safe, because it only makes {@code ofMoves} return a later time.
    */
   private static int leastReplaced(PartitionMetadata.Parts before, PartitionMetadata.Parts after) {
     int least = before.freeze().homeVersion();

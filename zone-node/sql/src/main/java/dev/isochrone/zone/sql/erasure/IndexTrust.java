@@ -36,7 +36,20 @@ final class IndexTrust {
                         .toList()));
   }
 
-  /** Whether each row whose deletion is still readable has left an entry in the index. */
+  /**
+   * Whether each row whose deletion is still readable has left an entry in the index. The table's
+   * own key needs no entries. It only needs {@code isOn}, the format level at which an erasure can
+   * ask for ranges of keys.
+   *
+   * <p>Any other index must have entries, and meet three conditions:
+   * <ul>
+   * <li>It was filled by the start of the table's window. A row that was deleted before the fill
+   * never had an entry.
+   * <li>The history of its entries reaches back at least as far as that of the table. Otherwise the
+   * entry of a deleted row can have expired before the row.
+   * <li>No failure has disturbed it.
+   * </ul>
+   */
   boolean showsDeletedRows(Index index) {
     if (index.isKey()) {
       return isOn;
@@ -52,7 +65,9 @@ final class IndexTrust {
 
   /**
    * Whether the versions of rows name all entries that an erasure must hide: each deletion of an
-   * entry that can still be read has replaced a version of its row that can still be read.
+   * entry that can still be read has replaced a version of its row that can still be read. So the
+   * table's history must reach back at least as far as that of the entries, and no failure may have
+   * disturbed the index.
    */
   boolean followsFromVersions(Index index) {
     HlcTimestamp now = calls.now();
@@ -63,14 +78,21 @@ final class IndexTrust {
 
   /**
    * Whether no failure can have made the index's past differ from its table's since this start of
-   * the window. These can:
+   * the window. It is false below the format level of {@code isOn}, and in these cases:
    * <ul>
-   * <li>A failover can revert an entry whose row has never arrived. It leaves conflict records,
-   * which usually outlast the window; if they don't, any failover since the index was built counts.
-   * <li>The heir also deletes lost entries whenever the failed region returns. Only their conflict
+   * <li>A failover has ended after {@code start}, or has not ended. A failover can revert an entry
+   * whose row has never arrived, so that no version of a row names that entry.
+   * <li>The table or its index may have conflict records. The heir also deletes lost entries
+   * whenever the failed region returns, which can be long after the failover. Only their conflict
    * records tell of that.
-   * <li>Torn transactions leave wrong entries, which a repair can delete at any later time.
+   * <li>A failover has ended after the index was built, and conflict records are kept for less than
+   * the window ({@code keepsRecords} is false). Usually they outlast it. If they don't, the absence
+   * of records does not rule out such a deletion within the window.
+   * <li>Transactions were torn after the index was built. They leave wrong entries, which a repair
+   * can delete at any later time.
    * </ul>
+   *
+   * <p>An index counts as built when it was filled or loaded, whichever is later.
    */
   private boolean isUndisturbed(Index index, HlcTimestamp start) {
     TableSpec entries = index.entries().spec();

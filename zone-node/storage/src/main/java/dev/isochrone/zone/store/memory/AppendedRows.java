@@ -29,6 +29,9 @@ final class AppendedRows implements SortedIndex.Keys {
   void add(long[] ascending) {
     Bytes first = keyOf(ascending[0]);
     Map.Entry<Bytes, long[]> before = blocks.floorEntry(first);
+    // The new block overlaps the last block that begins at or before its first key, if that block
+    // reaches this key. It also overlaps each block that begins within its range. The map "met" is
+    // a view of all these blocks, so clearing it removes them.
     boolean meetsBefore =
         before != null && firstAtOrAfter(before.getValue(), 0, first) < before.getValue().length;
     Map<Bytes, long[]> met =

@@ -111,7 +111,10 @@ public final class OutboxStore {
               : sliceAfter(from, upTo, bytesMax, withCopies, view, trimmedBefore);
       boolean sameContent = view.installCount() == source.view().installCount();
       boolean wasTrimmed = trimmedBefore != trimmed;
-      // Read again after an install, or if a trim during the read may explain a missing change.
+      // The read takes no lock, so the apply thread may have changed the outbox meanwhile. After an
+      // install, the slice may mix the old content with the new, so read again. An absent slice
+      // means that a change was missing. If a trim ran during the read, it may have deleted that
+      // change, so read again too. Without a trim, the store is damaged.
       if (sameContent && (slice.isPresent() || !wasTrimmed)) {
         return slice.orElseThrow(
             () -> StoreException.damaged(ColumnFamily.OUTBOX, "a change is missing"));

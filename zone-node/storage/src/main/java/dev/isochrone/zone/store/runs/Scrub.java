@@ -56,7 +56,14 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     return isUnderWay() ? new Scrub(endedMillis, BELOW_ALL, Digest.ZERO) : this;
   }
 
-  /** Checks all blocks of the stacks up to a key, and adds their entries. */
+  /**
+   * Checks all blocks of the stacks from {@code next} up to a key, and adds the entries of that
+   * range. The stack that has {@code next} is always checked, and each further stack if it begins
+   * before {@code end}.
+   *
+   * @param end exclusive; the pass continues there
+   * @param step runs again and again during the work, for example after each entry
+   */
   Scrub advance(RunList list, Bytes end, ContentDigest digest, Runnable step) {
     int first = list.positionOf(next);
     for (int i = first;
