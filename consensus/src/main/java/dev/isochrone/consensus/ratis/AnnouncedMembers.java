@@ -55,7 +55,13 @@ final class AnnouncedMembers {
     return entries == UNSTATED ? Long.MAX_VALUE : entries;
   }
 
-  /** Whether a later request of the same leader has arrived before this one. */
+  /**
+   * Whether a later request of the same leader has arrived before this one. The caller must then
+   * ignore this request's members, or they would replace a more recent list on disk.
+   *
+   * <p>The number of entries that one leader covers only grows, so a lower number in the same term
+   * shows an earlier request.
+   */
   boolean isOvertaken(InstallSnapshotRequestProto request) {
     InstallSnapshotRequestProto stored = last;
     return request.getLeaderTerm() == stored.getLeaderTerm()
@@ -67,7 +73,13 @@ final class AnnouncedMembers {
     heardCommitIndex.accumulateAndGet(index, Math::max);
   }
 
-  /** The commit index that Ratis can reach without a further request. */
+  /**
+   * The highest index that a leader has reported as committed, which Ratis can reach without a
+   * further request.
+   *
+   * <p>Announced members count as stored only once all entries up to here are applied. An entry
+   * that still waits could be an older change of members, and would overwrite them on disk.
+   */
   long heardCommitIndex() {
     return heardCommitIndex.get();
   }

@@ -58,6 +58,10 @@ public record DirectoryView(
     RegionBinding binding = regionDirectory.binding().get();
     Region region = binding.region();
     RegionRecord regionRecord = global.regions().get(region);
+    // The two directories are replicated separately, so this controller's copy of either can be
+    // behind. The global one is behind if it lacks the region, and they don't match if it has
+    // another incarnation of the region. The region directory is behind if the global one already
+    // has a later version of it. These are the cases of "catching up" below.
     if (global.departures().isRemoved(region)) {
       // A removed region still gets a view, so that its nodes can tell their clients about the new
       // homes.
@@ -99,6 +103,8 @@ public record DirectoryView(
                     .flatMap(regionRecord -> regionRecord.spec().location())
                     .map(entry::at)
                     .orElse(entry)));
+    // A region without partitions, such as a witness, publishes nothing. No publication would ever
+    // raise the global version by its changes, so they must not count.
     long version = regionDirectory.layout().isEmpty() ? global.version() : global.version() + ahead;
     try {
       return Outcome.done(

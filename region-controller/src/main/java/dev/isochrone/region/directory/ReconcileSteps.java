@@ -27,7 +27,13 @@ public record ReconcileSteps(
   /** Nothing to do. */
   public static final ReconcileSteps NONE = new ReconcileSteps(Optional.empty(), Optional.empty());
 
-  /** The next steps of this region. */
+  /**
+   * The next step of this region: the first of binding, placing and publishing that is still to do.
+   *
+   * <p>There is none while that step must wait. Binding and publishing need the global directory's
+   * record of the region. Placing needs as many registered nodes as the topology names, in at least
+   * as many zones as a partition has replicas.
+   */
   public static ReconcileSteps next(
       Region self, GlobalDirectoryState global, RegionDirectoryState region) {
     RegionRecord regionRecord = global.regions().get(self);

@@ -50,7 +50,8 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
 
   /**
    * Applies the command to a copy of the state first. A command that is refused or changes nothing
-   * then never reaches the log, which the first release may still read.
+   * then never reaches the log. That matters during an upgrade: a controller of the first release
+   * may still read the log, and stops at an entry that it can't decode.
    */
   private CompletableFuture<Outcome<HomeMove>> move(GlobalDirectoryState state, ScopeMove move) {
     HomeRequest request;
@@ -78,10 +79,12 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
   }
 
   /**
-   * The answer to a request, from the change that the state's history has for it. Without such a
-   * change, the rows were already in their new home.
+   * The answer to a request, from the change that the state's history has for its request id.
+   * Without such a change, the rows were already in their new home. A change of other rows, or to
+   * another home, shows that the caller has used the id before for a different request.
    *
-   * @param committed the newest home version that exists. The state of a dry run is one ahead of it
+   * @param committed the newest home version that exists. The state of a dry run is one ahead of
+   * it, so the answer names no version above this one
    */
   private static Outcome<HomeMove> result(
       GlobalDirectoryState state, ScopeMove move, int committed) {

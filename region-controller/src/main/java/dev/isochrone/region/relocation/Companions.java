@@ -35,6 +35,10 @@ record Companions(GlobalDirectoryState state, TableSpec table) {
   /**
    * The table, and then what it owns. No transaction spans two domains, so rows that may leave
    * theirs also take their parents, children and views along.
+   *
+   * <p>A <b>plain move</b> moves one scope within its domain. Any other order is refused for an
+   * index, which only follows its table. While the format level does not let owned tables move,
+   * such an order is also refused for a table that has any index, foreign key or materialized view.
    */
   List<TableSpec> all(RelocationOrder order) throws RefusedException {
     boolean isPlainMove = order instanceof RelocationOrder.OfScope && !order.mayLeaveDomain();
@@ -60,9 +64,17 @@ record Companions(GlobalDirectoryState state, TableSpec table) {
   }
 
   /**
-   * Refuses an order whose rows would leave their domain without the rows that belong to them. That
-   * happens if an index or a related table has another rule. It also happens with single keys,
-   * because index entries and related rows are placed by the value of the home column, not by key.
+   * Refuses an order whose rows would leave their domain without the rows that belong to them. It
+   * checks three things:
+   * <ol>
+   * <li>Each neighbour of a connected table can follow, or is bound to no domain. A neighbour with
+   * another rule would keep its rows in the old domain. If no neighbour follows at all, the table
+   * moves alone, and the other checks are needless.
+   * <li>The order moves no single key. Index entries and related rows are placed by the value of
+   * the home column, not by key, so they would stay behind.
+   * <li>No connected table has a single key with a home of its own. That key would stay behind
+   * while its index entries and related rows move with their value.
+   * </ol>
    */
   void checkLeaving(RelocationOrder order) throws RefusedException {
     for (TableSpec each : connected()) {

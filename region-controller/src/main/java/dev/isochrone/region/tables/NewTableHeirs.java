@@ -34,7 +34,10 @@ import java.util.stream.Stream;
  * @param state has the table, which has no rows yet
  */
 record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
-  /** The same version of the directory, with the table's heirs. */
+  /**
+   * The same version of the directory, with the table's heirs. The heirs of failed regions come
+   * last, because the step before may give rows a home that is itself failed over.
+   */
   GlobalDirectoryState assign() {
     if (!FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())) {
       return state;
@@ -43,7 +46,15 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
     return new NewTableHeirs(next, table).withHeirsOfFailed();
   }
 
-  /** Whether a failback would move the rows to a region that has never been their home. */
+  /**
+   * Whether the rows began at an heir, so that a failback would move them to a region that has
+   * never been their home.
+   *
+   * <p>{@code takenFrom} lists the failed regions to which a failback returns the rows, and {@code
+   * former} the regions that really were their home once. Rows that a failover has moved have the
+   * failed region in both. The rows of a table that was created during the failover have it only in
+   * {@code takenFrom}.
+   */
   static boolean hasBegunAtHeir(MovedScope rows) {
     return !rows.former().keySet().containsAll(rows.takenFrom());
   }
@@ -83,10 +94,16 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         .filter(model -> scopes.haveSameRule(model, table))
         .flatMap(model -> new InheritedMoves(state, model, table).valuesOutside(members).stream())
         .forEach(value -> values.putIfAbsent(value.scope().token(), value));
+    // A value for which the table already has a moved scope keeps that scope.
     values.keySet().removeAll(scopes.moved(table).keySet());
     return with(List.copyOf(values.values()));
   }
 
+  /**
+   * Moves each scope of the table whose home is failed over to an heir. The heir that a model
+   * already has for that region is preferred, but only a region whose rows have the same holders
+   * can inherit. If no region can, the scope stays with the failed region.
+   */
   private GlobalDirectoryState withHeirsOfFailed() {
     List<MovedScope> taken = new ArrayList<>();
     for (Region failed : state.homes().versions().failovers().keySet()) {
@@ -104,8 +121,9 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
   }
 
   /**
-   * The scope of rows that begin at an heir. They have no former home, so the heir waits for
-   * nothing. A failback moves them like others.
+   * The scope of rows that begin at an heir. A new home normally waits for the last writes of the
+   * former ones. These rows have no former home, so the heir serves them at once. The scope still
+   * names the failed region in {@code takenFrom}, so a failback moves the rows there like others.
    */
   private MovedScope beginningAt(Region heir, MovedScope rows) {
     return new MovedScope(
@@ -119,6 +137,7 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         List.of(rows.home()));
   }
 
+  /** The present home of the first model's rows that a failover has taken from this region. */
   private Optional<Region> findPresentHeir(Region failed) {
     return models()
         .flatMap(model -> state.homes().of(model.name()).values().stream())
@@ -127,6 +146,10 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         .findFirst();
   }
 
+  /**
+   * The models whose homes are certain to respect the table's residency: those with the same
+   * domains, or all models if the table has no domain.
+   */
   private Stream<TableSpec> modelsOfResidency() {
     Set<DomainName> domains = table.placement().domains();
     return models()

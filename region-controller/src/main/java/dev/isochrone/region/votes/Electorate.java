@@ -78,6 +78,11 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   /**
    * Whether the group has committed the removal of this member, and has not admitted it again up to
    * the member's term.
+   *
+   * <p>The proof is a leader of the member's generation that does not list the member. The role
+   * {@code LEADER} means that its members are not changing, so the removal is committed. Its term
+   * must be at least the member's: an earlier leader may have been replaced by one that has
+   * admitted the member again.
    */
   public boolean hasDismissed(Seat member) {
     return answeringVoters()
@@ -113,10 +118,18 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   }
 
   /**
-   * Whether the controllers may restore the directory without an operator. There is no majority,
-   * and it can't come back: every controller answers, so each missing vote is on a disk that
-   * another one has replaced. And waiting gains nothing: the remaining log is complete, or none
-   * remains.
+   * Whether the controllers may restore the directory without an operator. The majority must be
+   * gone for good, and the restore must lose no commit that still exists. So all of this must hold:
+   * <ol>
+   * <li>There is no majority.
+   * <li>Every controller answers, and expects no former disk back. So each missing vote is on a
+   * disk that another one has replaced.
+   * <li>Every member is a disk of one of these controllers. Otherwise the second condition says
+   * nothing about that member, and its vote could return.
+   * <li>Waiting gains nothing: no log remains, or the remaining one has every commit.
+   * <li>No member runs without answering as a voter. Such a member has only yet to learn of its
+   * admission, so its vote is not lost.
+   * </ol>
    */
   public boolean isRestorable() {
     return !hasMajority()
@@ -129,7 +142,7 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   /**
    * Whether a controller answers, and its former disk is not expected back. That holds if its disk
    * was accepted, or if it asks for a later name, which it does only after it has waited for the
-   * former disk.
+   * former disk. A first disk has the controller's own name, so any other name is a later one.
    */
   private boolean hasFinalDisk(NodeId controller) {
     Seat seat = seats.get(controller);
@@ -151,7 +164,8 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
 
   /**
    * The answers from members of the latest generation. It leaves out the members of a group whose
-   * leader reports that it has no directory.
+   * leader has the role {@code EMPTY}. That group has no directory, because the cluster is new or
+   * all its disks are, so its members have no log that would count.
    */
   private Stream<Map.Entry<NodeId, Seat>> answeringVoters() {
     Generation latest = generation();

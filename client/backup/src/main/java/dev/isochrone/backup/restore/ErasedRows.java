@@ -124,11 +124,18 @@ final class ErasedRows {
           Optional<Key> later = version.document().flatMap(row -> laterKey.of(key, row));
           boolean isErased = later.filter(it -> prefixes.contains(it, version.time())).isPresent();
           boolean isLater = version.time().isAfter(moment);
+          // The row's last version up to the moment is the one that is restored. If it has no later
+          // key, the row is unknown until a further version has one, deletes the row, or is of an
+          // erased subject.
           if (later.isPresent() || version.document().isEmpty() || version.isOfErasedSubject()) {
             unknown.remove(key);
           } else if (!isLater) {
             unknown.add(key);
           }
+          // A version up to the moment is hidden or not by its own later key. A version after the
+          // moment is never restored, but tells which key the row got: if that key is erased, all
+          // versions are left out, and if it is not, an earlier verdict to leave out all of them is
+          // taken back.
           if (!isLater) {
             own.add(version, isErased);
           } else if (version.document().isEmpty()) {

@@ -42,6 +42,13 @@ record Outage(
   /**
    * Says why a chain can't be read during the outage; empty if it can. Trying anyway would make the
    * other chains wait for a whole timeout.
+   *
+   * <p>There are two obstacles. A chain without a complete base waits if one of the table's homes
+   * can't be read. And any chain waits if none of the {@code holders} can be read, the regions that
+   * store all of the table's rows in the backup's domain.
+   *
+   * <p>An away region counts as unreadable even if the backup reaches it. The exception is a table
+   * whose holders are all away, and of which the backup reaches exactly one.
    */
   Optional<String> findObstacle(TableSpec table, Chain chain) {
     if (away.isEmpty()) {
@@ -96,6 +103,8 @@ record Outage(
    * time without being read.
    */
   Manifest planBranches(Manifest manifest) {
+    // The tables with an away home. Each is removed once it is found to have its open branch, so
+    // the tables that remain need a new one.
     SortedMap<Integer, TableSpec> waiting = new TreeMap<>();
     manifest.tablesOfUsers().stream()
         .filter(SavedTable::hasRows)
@@ -105,6 +114,8 @@ record Outage(
     List<Branch> branches = new ArrayList<>();
     for (Branch branch : manifest.branches()) {
       Chain chain = branch.chain();
+      // A branch goes on only while exactly the same regions are away, because its feed leaves out
+      // those. Any other branch ends, and is dropped once its trunk has come as far as the branch.
       if (branch.isOpen()
           && branch.without().equals(away)
           && waiting.containsKey(branch.tableId())) {
@@ -120,6 +131,8 @@ record Outage(
     }
     int lastId = manifest.lastId();
     for (int id : waiting.keySet()) {
+      // A new branch begins at the moment that its trunk has reached. A table gets none while it
+      // has no chain that has a base and still follows its feed.
       Optional<Chain> trunk = chainOf(manifest, id, SavedTable::lastWithBase);
       if (trunk.isPresent() && trunk.get().stage() == Chain.Stage.FOLLOWING) {
         branches.add(new Branch(id, away, Chain.emptyAt(++lastId, trunk.get().upTo())));

@@ -81,7 +81,11 @@ public record CommitsService(
 
   /**
    * Notes that a node still works on the commit, and answers with its phase. If the caller asks for
-   * it, the answer also says whether the commit's fence has ended.
+   * it, and the commit has a fence (0 means none), the answer also has the time at which that fence
+   * has ended, or else what it waits for.
+   *
+   * <p>A request to take over is granted only if the commit is decided, and its node has not called
+   * for a while. Of several nodes that ask, only one gets the commit.
    */
   private CompletableFuture<Outcome<StepCommitAnswer.Builder>> answer(
       GlobalDirectoryState state, StepCommitRequest request) {

@@ -99,9 +99,13 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   }
 
   /**
-   * Whether a new caller of this name would inherit rights or members from the schema. Being an
-   * object's owner counts only with the flag {@code OWNED}. Without that flag the owner is only a
-   * name, and has no rights.
+   * Whether a new caller of this name would inherit rights or members from the schema. That is so
+   * if the schema has a role of that name, if another role is a member of it, or if an object gives
+   * it rights.
+   *
+   * <p>An object that names the role without being owned by it does so in a privilege or a policy,
+   * which counts. Being an object's owner counts only with the flag {@code OWNED}. Without that
+   * flag the owner is only a name, and has no rights except the privileges that were granted to it.
    */
   public static boolean wouldInheritRights(Schema schema, String role) {
     return schema.role(role).isPresent()
@@ -146,9 +150,15 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   }
 
   /**
-   * Whether a role is a superuser. It is with the attribute {@code SUPERUSER}. With access control,
-   * it also is if its grants make it an administrator. Without access control, every user is one,
-   * unless {@code CREATE ROLE} has declared its name.
+   * Whether a role is a superuser. It is in each of these cases:
+   * <ul>
+   * <li>It has the attribute {@code SUPERUSER}.
+   * <li>It is the login of a session without a caller, and is not declared. A session has no caller
+   * while access control is off, or if it does the node's own work.
+   * <li>Access control is on, and its grants make it an administrator of the cluster.
+   * <li>Access control is off, and it is an ordinary user: not declared, not {@code PUBLIC}, and
+   * without the prefix {@code pg_}.
+   * </ul>
    */
   public boolean isSuperuser(String role) {
     RoleDefinition definition = definition(role);
@@ -216,7 +226,8 @@ public record Roles(Schema schema, StoreAccess access, String login) {
           .ifPresent(caller -> caller.groups().forEach(group -> parents.add(group.toString())));
     }
     // A grant of a cluster role counts as a membership only if it has no conditions, because a
-    // membership would not be limited by them.
+    // membership would not be limited by them. A grant prints its conditions, so its text is
+    // exactly "<its role> to <this role>" only if it has none and this role holds it.
     access.policy().grants().stream()
         .filter(grant ->
             access.policy().roles().contains(grant.role())

@@ -145,8 +145,9 @@ public final class Batches implements Node.Cursor {
   }
 
   /**
-   * Reads a batch, and runs the steps. Returns null if a step has failed; the batch then runs again
-   * row by row.
+   * Reads a batch, and runs the steps. Returns null if a step has failed or needs a large value;
+   * the batch then runs again row by row. A cancelled query is not the fault of a row, so that
+   * error is thrown at once.
    */
   private @Nullable Batch read() {
     List<RowBytes> rows = source.next();
@@ -157,12 +158,20 @@ public final class Batches implements Node.Cursor {
       if (e instanceof SqlException error && error.state() == SqlState.QUERY_CANCELED) {
         throw e;
       }
+      // The steps have changed the first batch, so the rows are decoded anew.
       failed = decoder.apply(rows);
       repeated = 0;
       return null;
     }
   }
 
+  /**
+   * Runs the steps for the next row of a failed batch. An error now belongs to a row that the page
+   * has really reached, and is thrown.
+   *
+   * <p>Returns null if the page ends instead. That happens if the page became full with the row
+   * before, or if this row needs a large value and is left to the gateway.
+   */
   private @Nullable Batch repeatRow(Batch all) {
     if (repeated > 0 && endsAfter(all.row(repeated - 1))) {
       return null;

@@ -69,7 +69,13 @@ record Arguments(List<Expr> written) {
     return parameter.mode() == ParameterMode.VARIADIC && !hasArray();
   }
 
-  /** For each argument, the position of its parameter. Empty if the function can't take them. */
+  /**
+   * For each argument, the position of its parameter. Empty if the function can't take the
+   * arguments: one of them fits no parameter, or a parameter without a default gets none.
+   *
+   * <p>A variadic parameter that takes separate arguments can't be given by name. So the empty name
+   * stands for it, which no argument has.
+   */
   Optional<List<Integer>> positionsIn(FunctionDefinition function) {
     List<FunctionDefinition.Parameter> parameters = function.arguments();
     return positions(
@@ -124,6 +130,9 @@ record Arguments(List<Expr> written) {
                 /* spreadsLast= */ false)
             .orElseThrow(missing);
     int count = Collections.max(positions) + 1;
+    // If `count` exceeds the number of arguments, the call has skipped a parameter. `make_interval`
+    // may skip any. A JSON path function needs `target` and `path` (0 and 1), so it can only skip
+    // `vars`.
     boolean hasDefaults =
         function.equals("make_interval") || (isOfPath && positions.containsAll(List.of(0, 1)));
     if (count > positions.size() && !hasDefaults) {

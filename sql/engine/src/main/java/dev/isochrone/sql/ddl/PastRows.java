@@ -40,7 +40,13 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
 
   private static final int BATCH_ROWS_MAX = 1_000;
 
-  /** Throws unless the caller can read the rows, and their keys are still those of the table. */
+  /**
+   * Finds the form that had the table's rows at the moment. Throws unless the caller can read these
+   * rows, and their keys are still those of the table.
+   *
+   * <p>The keys differ if the form has other key columns, or if a rewrite has since replaced the
+   * values of a key column. A past row could then not be matched with its present one.
+   */
   static PastRows of(Store store, Table table, HlcTimestamp moment) {
     TableSpec live = table.spec();
     // The kept form that was in use at the moment: loaded by then, and dropped later.
@@ -88,8 +94,12 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
 
   /**
    * Whether two stored tables are forms of one table. Each form has its own id, and all keep the
-   * <b>first id</b>, which the table had at its creation. The same first id is not enough: a
-   * restored copy may share the first id of its original, but no load has made it.
+   * <b>first id</b>, which the table had at its creation.
+   *
+   * <p>The same first id is not enough, because a table that was restored from a backup may share
+   * the first id of its original. So both must also have the same {@code copy} number, which tells
+   * the restored tables of one original apart. And a load or rewrite must have made the newer one,
+   * which then has a {@code loadedAt}.
    */
   static boolean areFormsOfOneTable(TableSpec first, TableSpec second) {
     TableSpec newer = first.id() > second.id() ? first : second;
@@ -131,9 +141,11 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
   }
 
   /**
-   * Reads rows by their keys. Call it while holding the locks of the present rows, so that it sees
-   * every erasure that has ended. It refuses a batch with several large rows, which makes {@link
-   * Backfill} divide the keys.
+   * Reads rows by their keys. The caller must already hold the locks of these keys in the present
+   * table, so that the read sees every erasure that has ended. Otherwise the caller could bring
+   * back an erased row.
+   *
+   * <p>It refuses a batch with several large rows, which makes {@link Backfill} divide the keys.
    */
   List<Optional<Document>> get(List<Key> keys) {
     if (keys.isEmpty()) {

@@ -46,6 +46,9 @@ final class SequenceHomes {
         Layouts.heldLike(
             sequence.spec().placement(),
             home.map(Layouts::pinned).orElseGet(() -> regional(ownerOf(view, sequence))));
+    // A named home means one counter. Otherwise the sequence is regional, with the homes of its
+    // owner. If it has no owner with several homes, it takes all regions that the new placement
+    // allows.
     Optional<Homes> homes =
         home.isPresent()
             ? Optional.empty()
@@ -114,9 +117,10 @@ final class SequenceHomes {
     }
     Placement placement = now.spec().placement();
     for (Sequence sequence : view.schema().sequencesOf(now)) {
-      // If the table now has one home, its sequences get one counter there. A sequence with a
-      // single residency also gets one counter if its table has residency by home, but no homes by
-      // row. `anchor` picks that counter's region among the table's homes, preferring this one.
+      // The sequence gets one counter in two cases. Either the table is now pinned to one home. Or
+      // the table now has residency by home but no homes by row, and the sequence is still bound to
+      // one residency domain. `anchor` picks the counter's region among the table's homes, and
+      // prefers this region.
       if (isPlaced
           && (placement.rule() instanceof HomeRule.Pinned
               || (placement.isResidentByHome()
@@ -140,8 +144,11 @@ final class SequenceHomes {
   }
 
   /**
-   * Makes a sequence regional if its table has homes by row or is multi-master, and its settings
-   * allow it. If the table has one home, a sequence with one home moves there.
+   * Makes a sequence regional if its table has homes by row or is multi-master. If the sequence's
+   * settings don't allow that, it stays as it is, and the client gets a notice.
+   *
+   * <p>If the table is pinned to one home, a sequence with one counter moves there, but only in a
+   * transaction, not in an edit that takes effect at once. A sequence that is regional stays so.
    */
   static void followLocality(Editor editor, Sequence sequence) {
     Optional<Table> owner = ownerOf(editor.view(), sequence);
@@ -206,6 +213,9 @@ final class SequenceHomes {
           }
           edit.put(Layouts.ofCounters(old.spec(), placement), old.object().definition().with(next));
         });
+    // The draft's basis has the sequence as it was before the edit. `carryOver` closes that
+    // sequence, and restarts the new one after its values. `clear` lets the commit replace the old
+    // counters with an empty table.
     Sequence replaced = SequenceSettings.get(done.draft().basis(), sequence.oid());
     SequenceSettings.carryOver(editor, replaced);
     editor.context().workspace().clear(replaced);

@@ -128,6 +128,13 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
     return roundTripsOf(committed) + (committed.isEmpty() || onlyRead.isEmpty() ? 0 : 1);
   }
 
+  /**
+   * The table of {@code commitRoundTrips}, without its line for regions that were only read.
+   *
+   * <p>The table shows short commits. Without them, a commit in this region and others takes 4
+   * round trips, or 3 if the others get only one key. A need is <b>far</b> if it may ask another
+   * region, and the commit is also here if any committed need is not far.
+   */
   private int roundTripsOf(List<Need> committed) {
     List<Need> far = committed.stream().filter(need -> !others(need).isEmpty()).toList();
     if (far.isEmpty()) {

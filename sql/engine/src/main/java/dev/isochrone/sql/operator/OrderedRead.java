@@ -103,6 +103,7 @@ public record OrderedRead(
       budget.giveUp();
     }
     Cursor rows = budget.isSpent() ? () -> false : Cursors.over(merge(ranges, run), outputs(), run);
+    // take() charges each row to the budget. If that spends it, the cursor ends without the row.
     return () -> !budget.isSpent() && rows.next() && budget.take();
   }
 

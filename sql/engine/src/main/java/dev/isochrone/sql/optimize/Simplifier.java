@@ -83,10 +83,14 @@ final class Simplifier {
   static List<Scalar> impliedFor(List<ValueSlot> own, List<Scalar> conditions) {
     Predicate<Scalar> isLocal = each -> own.containsAll(Scalars.slots(each));
     Set<Scalar> known = new HashSet<>(conditions);
+    // A part is kept if it reads only this input, and can neither fail nor have an effect, because
+    // it now runs earlier and for more rows. A part that has one value for the whole run, or is a
+    // condition already, would gain nothing.
     Predicate<Scalar> isUseful =
         isLocal
             .and(Restrictions::isHarmless)
             .and(each -> !Scalars.isFixed(each) && !known.contains(each));
+    // An alternative without such a part becomes true. So does its whole OR, which is then dropped.
     return conditions.stream()
         .filter(each -> Form.OR.isOf(each) && !isLocal.test(each))
         .map(or ->
@@ -102,7 +106,8 @@ final class Simplifier {
 
   /**
    * Whether a condition is an equality that raises no error, so that it may be evaluated earlier
-   * than it was written.
+   * than it was written. Its operands may contain columns, constants, special forms, and casts of a
+   * column that leave its value the same. Any call of a function, or any other cast, might fail.
    */
   private static boolean cannotFail(Scalar condition) {
     return (Estimates.isEquality(condition)

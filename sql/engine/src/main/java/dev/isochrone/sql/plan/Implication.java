@@ -88,6 +88,14 @@ public final class Implication {
     return predicate.stream().allMatch(part -> implies(Form.AND.of(Types.BOOL, conditions), part));
   }
 
+  /**
+   * Whether the predicate is true whenever the condition is.
+   *
+   * <p>It first takes {@code AND} and {@code OR} apart. The two cases that need all parts come
+   * first, because they lose no proof. The two cases that need only one part follow. If no single
+   * alternative of a wanted {@code OR} follows from the whole condition, the search goes on,
+   * because one part of a known {@code AND} may still imply the whole {@code OR}.
+   */
   private static boolean implies(Scalar condition, Scalar predicate) {
     if (condition.equals(predicate)) {
       return true;
@@ -104,6 +112,9 @@ public final class Implication {
     } else if (Form.AND.isOf(known)) {
       return known.operands().stream().anyMatch(part -> implies(part, wanted));
     } else if (Form.IS_NOT_NULL.isOf(wanted)) {
+      // A true condition is not null. So if a null value would make the condition null, the value
+      // is not null. `x = ANY (...)` can't be true for a null x either, but ALL can, with an empty
+      // array. A row is left out, because its IS NOT NULL asks about each of its fields.
       Scalar value = wanted.operands().get(0);
       Scalar needed =
           (known instanceof Quantified any && !any.isAll() && any.operator().isStrict())

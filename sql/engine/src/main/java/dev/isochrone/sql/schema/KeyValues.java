@@ -85,13 +85,16 @@ public final class KeyValues {
     } else if (value instanceof Number number) {
       // Adding zero turns -0 into 0. NaN is the greatest value, as in PostgreSQL.
       long bits = Double.doubleToLongBits(number.doubleValue() + 0.0);
+      // The bits of negative numbers sort in reverse, so all but the sign bit are inverted for
+      // them.
       return new KeyPart.Int64(bits < 0 ? bits ^ Long.MAX_VALUE : bits);
     } else if (value instanceof Interval span) {
       BigInteger days = BigInteger.valueOf(span.months() * 30L + span.days());
       BigInteger micros = days.multiply(MICROS_PER_DAY).add(BigInteger.valueOf(span.micros()));
       return new KeyPart.Binary(decimal(new BigDecimal(micros)));
     }
-    // A lookup may name a time that no row can have. Infinity comes after it.
+    // A lookup may name a finite time that is too late to be stored, so that no row can have it.
+    // Its component sorts after the times of all rows, but before infinity.
     return StoredValues.isTooLate(value)
         ? new KeyPart.Timestamp(Long.MAX_VALUE - 1)
         : KeyPart.of(StoredValues.encode(value));
@@ -133,7 +136,14 @@ public final class KeyValues {
     return out;
   }
 
-  /** The sign, the exponent, the digits and an end mark. Negative numbers invert the last three. */
+  /**
+   * Encodes a number so that the bytes sort like the numbers, and equal numbers such as 1.5 and
+   * 1.50 get equal bytes.
+   *
+   * <p>It writes the sign, the exponent, the digits and an end mark. The end mark is less than any
+   * digit, so 1.5 sorts before 1.55. Negative numbers invert the last three parts, because a
+   * greater magnitude must then sort first.
+   */
   private static Bytes decimal(BigDecimal value) {
     ByteWriter out = new ByteWriter().u8(value.signum() + 2);
     if (value.signum() != 0) {

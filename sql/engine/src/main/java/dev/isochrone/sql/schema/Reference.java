@@ -28,8 +28,11 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
 
   /**
    * The home key, which is the result of {@code homeKey}, if it ties the homes: each committed row
-   * is then in the home of its parent. That needs a valid key, and no second key of its column that
-   * leads to other rows with homes.
+   * is then in the home of its parent.
+   *
+   * <p>That needs a valid key, because the rows from before a {@code NOT VALID} key were never
+   * checked. And all keys that give a home must lead to the same columns of the same table. With
+   * keys to two tables, a row would have two parents, and these can have different homes.
    */
   public static Optional<Reference> ofHomes(Schema schema, Table child) {
     List<Reference> keys =
@@ -106,7 +109,10 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return givesHome() || nullableColumns().isEmpty();
   }
 
-  /** Whether it leads from the {@code home_of} column to another table with homes by row. */
+  /**
+   * Whether it leads from the {@code home_of} column, and no further column, to another table with
+   * homes by row. A key that {@code mixesPadding} gives no home.
+   */
   public boolean givesHome() {
     return parent.isByRow()
         && parent.oid() != child.oid()

@@ -79,9 +79,13 @@ public final class Refresh {
   }
 
   /**
-   * Throws unless the current role owns the view, or has the grant to write it. With only the
-   * grant, nothing more is needed, because the store checks grants. For an owner, the store is told
-   * to accept the writes.
+   * Throws unless the current role owns the view, or has the grant to write it. There are three
+   * cases:
+   * <ul>
+   * <li>An owner may have no grant, so {@code vouchFor} tells the store to accept its writes.
+   * <li>A role that has only the grant needs nothing here, because the store checks grants itself.
+   * <li>For a role with neither, {@code requireOwner} throws.
+   * </ul>
    */
   public static void authorize(Context context, Table view) {
     Actor actor = context.authority().current();
@@ -93,7 +97,11 @@ public final class Refresh {
 
   /**
    * Throws unless the owner of a continuous view may read all of its source. Nodes advance such a
-   * view with their own rights, so they must check that.
+   * view with their own rights, so without this check the view could show rows that its owner may
+   * not read.
+   *
+   * <p>The owner needs either SQL's privilege {@code SELECT}, or a grant of the cluster that covers
+   * all rows for a caller in this region.
    */
   public static void checkOwnerReads(Context context, Table view, Table source) {
     Roles roles = context.authority().roles();
@@ -129,6 +137,8 @@ public final class Refresh {
       Incremental query = Incremental.of(library, context, view);
       sourceId = query.source().spec().id();
       checkOwnerReads(context, table, query.source());
+      // A table is held if this transaction has written or locked its rows. The query would see
+      // those writes, and after the commit the feed would bring them to the view a second time.
       if (transaction.table(query.source().spec()).isHeld()) {
         throw SqlException.notSupported(
                 "filling a continuous view in a transaction that has written its source")

@@ -67,6 +67,14 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
     return context.memory().sibling();
   }
 
+  /**
+   * Fires the deferred triggers of these checks, in the order of their events. It skips the events
+   * of a trigger or table that was dropped meanwhile.
+   *
+   * <p>It notes the end of the log, and closes the checks before any trigger runs. An event that a
+   * trigger defers therefore opens its check again with a new tag, behind that end, and the next
+   * call fires it.
+   */
   @Override
   public void fire(Predicate<Check> isDue) {
     Map<Check, Long> due = pending.open(isDue);
@@ -95,12 +103,18 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
     }
   }
 
+  /**
+   * Runs the due checks in one pass over the log, from the lowest of their tags on. The pass also
+   * meets the rows of checks that are deferred or done, and skips them by their tags.
+   */
   @Override
   public void runDue() {
     RowWriter writer = new RowWriter(library, context);
     Map<Check, Long> due = pending.open(pending::isDue);
     long first = Collections.min(due.values());
     long rowsPerCheck = (pending.log().size() - first) / due.size();
+    // With more than one batch, the writer learns of all rows first. A foreign key can then lift
+    // the transaction's limits at once, if locking all parents would exceed them.
     if (pending.log().size() - first > BATCH_ROWS_MAX) {
       due.forEach((check, tag) -> writer.expect(check, rowsOf(check, tag), rowsPerCheck));
     }

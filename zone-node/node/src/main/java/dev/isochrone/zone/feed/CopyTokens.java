@@ -39,7 +39,11 @@ import java.util.TreeMap;
 final class CopyTokens {
   private CopyTokens() {}
 
-  /** Returns a token for this region's copy, or refuses. */
+  /**
+   * Returns a token for this region's copy, or refuses. A token that follows no copy yet begins to
+   * follow this one. A token that follows another region's copy is converted only if that region no
+   * longer holds the table, and this region is the oldest holder.
+   */
   static FeedToken open(FeedToken token, FeedRows rows) throws RefusedException {
     FollowedCopy copy = token.copy().orElse(FollowedCopy.startingAt(rows.origin(), token.since()));
     if (copy.origin().equals(rows.origin())) {
@@ -69,8 +73,11 @@ final class CopyTokens {
               Optional.empty())
           .asException();
     }
-    // The other regions have a lost region's versions only up to sharedUpTo. A consumer that has
-    // got later changes from a lost copy may have seen versions that no longer exist.
+    // A lost region's versions have reached the other regions only up to `sharedUpTo`, which is MAX
+    // for a region that was not lost. The feed ends if the consumer may have seen later ones, which
+    // no longer exist. That takes three things: the lost region was present when the token was
+    // made, the consumer has got a change after that time, and the copy that it followed was lost
+    // too.
     for (Departure departure : directory.departures()) {
       if (token.positions().containsKey(departure.origin())
           && token.lastChange().isAfter(departure.sharedUpTo())
@@ -91,7 +98,10 @@ final class CopyTokens {
         .following(FollowedCopy.startingAt(rows.origin(), since));
   }
 
-  /** The token after a page. */
+  /**
+   * The token after a page. It also notes how far this copy has the versions of all regions (the
+   * frontier), from which the token derives the time at which another region could continue.
+   */
   static FeedToken advance(FeedToken token, FeedRows rows, FeedMerge page) {
     FeedPosition read = Objects.requireNonNull(page.positions().get(rows.origin()));
     FeedPart.Reach reach = Objects.requireNonNull(page.reaches().get(rows.origin()));

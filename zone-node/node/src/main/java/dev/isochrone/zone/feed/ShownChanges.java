@@ -77,6 +77,11 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
         new FeedPage(rows.toList(), page.token(), page.upTo(), page.isResolved(), page.served()));
   }
 
+  /**
+   * Translates the changes of a replacement in two passes: the old documents by the old table's
+   * columns, and then the new documents by the new table's. It keeps the deletions, and the rows
+   * whose two documents differ after that.
+   */
   private Outcome<Stream<RowChange>> showReplacement(Outcome<Stream<RowChange>> stored) {
     Outcome<Stream<RowChange>> half =
         before.show(stored, (rows, view) -> translate(rows, view::show, same -> same));

@@ -80,9 +80,14 @@ final class LogDivision {
   }
 
   /**
-   * Proposes that partitions leave a log that this node leads. Does nothing until the log's members
-   * are those that the directory lists, because they become the founding members of the next group.
-   * It also does nothing while an earlier proposal is pending. The caller tries again later.
+   * Proposes that partitions leave a log that this node leads. The caller tries again later,
+   * because this method does nothing in three cases:
+   * <ul>
+   * <li>The partitions have left already, and only wait to {@code follow} the next log.
+   * <li>An earlier proposal is pending.
+   * <li>The log's members are changing, or are not those that the directory lists. They must be
+   * those, because they become the founding members of the next group.
+   * </ul>
    */
   void propose(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions) {
     Set<MemberId> founders =
@@ -104,9 +109,14 @@ final class LogDivision {
   }
 
   /**
-   * Makes each partition log a time of its own. Reads may have relied on times that other
-   * partitions of the log have closed, and the next log must continue after these. Completes with
+   * Makes each partition log an entry with a time of its own, before it leaves. Completes with
    * whether all did so.
+   *
+   * <p>In a shared log, a time that one partition closes also counts as closed for the others, and
+   * their reads rely on that. But such a time is not in their own state, and the next log does not
+   * have the other partition's entries. A later write could then get a time at which a read has
+   * already been served. The new entry is after all these times, and the next log continues after
+   * it.
    */
   private CompletableFuture<Boolean> takeTimes(Set<Integer> partitions) {
     return partitions.stream()
@@ -131,6 +141,11 @@ final class LogDivision {
     return true;
   }
 
+  /**
+   * Whether a partition has left its log, and needs none of that log's entries any more: its
+   * replica is open, and has either flushed its store up to the position at which it left, or is
+   * unborn.
+   */
   private boolean isDurable(int partition) {
     Optional<LogPosition> end = notes.leaving(partition);
     return end.isPresent()

@@ -43,12 +43,21 @@ public final class OwnSlots {
     return checkBegun(replica).or(() -> check(replica.metadata(), key));
   }
 
-  /** Refuses a child that is still copying its rows. Call it before reading. */
+  /**
+   * Refuses a replica that is the child of a split, the partition that the split has created, while
+   * it still copies its rows from the parent. Call it before reading.
+   */
   public static Optional<Refusal> checkBegun(Replica replica) {
     return refuseIf(replica.isAdopting());
   }
 
-  /** Refuses a row that was given away. Take the metadata after reading the row. */
+  /**
+   * Refuses a row whose slot the replica has given away. Take the metadata after reading the row:
+   * metadata from before could still list a slot that a split removes during the read.
+   *
+   * <p>Only a partition that was split, or began by a split ({@code hasHappened}), can have lost
+   * slots. The metadata's {@code identity} has the slots that the replica's log gives it now.
+   */
   public static Optional<Refusal> check(PartitionMetadata metadata, StoredKey key) {
     return refuseIf(
         metadata.parts().split().hasHappened() && !metadata.identity().orElseThrow().contains(key));
@@ -73,13 +82,24 @@ public final class OwnSlots {
         metadata.parts().split().hasHappened() && !metadata.identity().orElseThrow().covers(slots));
   }
 
+  /**
+   * The slot in a bound of a range. A bound need not be a complete key. If it is too short to have
+   * a slot, as at either end of a whole table, the result is {@code otherwise}. An upper bound can
+   * lie beyond the last slot, and then counts as the last one.
+   */
   private static int slotOf(Bytes bound, int otherwise) {
     return bound.length() < SLOT_AT + 2
         ? otherwise
         : Math.min(bound.at(SLOT_AT) << 8 | bound.at(SLOT_AT + 1), SlotRange.ALL.last());
   }
 
-  /** Refuses a replica whose log has other slots than the caller's layout gives it. */
+  /**
+   * Refuses a replica whose log has other slots than the caller's layout gives it, which means that
+   * a split or merge is under way.
+   *
+   * <p>A replica whose log has not begun has no identity, and so no slots to compare. It is refused
+   * if it is the child of a split, and passes if the region began with its partition.
+   */
   public static Optional<Refusal> checkSame(Replica replica, PartitionEntry partition) {
     return refuseIf(
         replica

@@ -66,7 +66,8 @@ record NodeNotifications(
       Set<DomainName> domains) {
     admit("Sql/Notify", AuditLevel.WRITES);
     StoreContext context = stores.context();
-    // While a migration refuses a new queue, this waits as for a lock.
+    // A migration can refuse the creation of a queue, as a closed table refuses writes. `repeat`
+    // then waits as for a lock, and tries again. There are no closed tables to wait for beforehand.
     TableSpec queue =
         transaction.closed.repeat(List::of, transaction.waiter, () -> queueOf(narrowest(domains)));
     Region home =
@@ -93,7 +94,11 @@ record NodeNotifications(
                 new Demand(Set.of(), Target.CLUSTER, level, max -> List.of(), grants.detail())));
   }
 
-  /** The one of these domains that lies within all the others. */
+  /**
+   * The one of these domains that lies within all the others. The notifications must leave none of
+   * the domains, and the queue of that one keeps them in all. Empty if there are no domains; throws
+   * if none lies within the others.
+   */
   private Optional<DomainName> narrowest(Set<DomainName> names) {
     var domains = Maps.filterKeys(stores.context().directory().domains(), names::contains).values();
     Optional<DomainName> found =
@@ -109,7 +114,11 @@ record NodeNotifications(
     return found;
   }
 
-  /** Finds or creates a queue. A creation fails if any table has changed, so no domain gets two. */
+  /**
+   * Finds or creates the queue of a domain. Two nodes may both find none, and both create one. But
+   * a creation fails if any table has changed since {@code tables} was read, so only the first
+   * succeeds. The other node finds that queue in its next attempt, and no domain gets two.
+   */
   private TableSpec queueOf(Optional<DomainName> domain) {
     String obstacle = "";
     for (int attemptsLeft = CREATIONS_MAX; ; attemptsLeft--) {

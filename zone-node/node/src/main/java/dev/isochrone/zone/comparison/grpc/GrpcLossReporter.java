@@ -47,8 +47,9 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     HomeVersions versions = directory.overrides().versions();
     Region region =
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
-    // In a region that was failed over, the loss is a gap in its late writes. The directory records
-    // that too, so that the region's lost transactions count as incomplete.
+    // A failed-over region still owes its heirs its late writes. If it has lost some, the heirs get
+    // only a part of them, which is called a gap. The directory records a gap too, so that the
+    // region's lost transactions count as incomplete. That matters only with transactional tables.
     boolean isGap =
         versions.isFailedOver(region)
             && directory.tables().values().stream()
@@ -57,8 +58,11 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     if (!isGap && !canLossDoHarm(directory)) {
       return true;
     } else if (isGap ? versions.hasGap(region) : versions.hasLoss(region, before)) {
-      // The directory has the loss. Now wait for the partition's freeze at that home version, which
-      // refuses blocks of sequence values from nodes that don't know of the loss.
+      // The directory has the gap or the loss. A loss counts as recorded if the region is failed
+      // over, or has a cut that ended at or after `before`.
+      // Now wait until the partition has frozen the present home version. It then refuses blocks of
+      // sequence values from nodes that don't know of the loss. A partition of a departing region
+      // takes no writes anyway, and need not wait.
       return state.isDeparting() || state.parts().freeze().homeVersion() >= versions.current();
     }
     send(
@@ -72,8 +76,10 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
   }
 
   /**
-   * Whether any table has a role in SQL that a loss could harm: a sequence's counter may run ahead
-   * of another region, and an index or foreign key can be torn.
+   * Whether any table has a role in SQL that a loss could harm, which its {@code links} tell. The
+   * loss may have taken back a sequence's counter, although its values are in use in another
+   * region. Or it may have taken only one side of an index or a foreign key. Tables without links,
+   * and objects without rows such as views, are safe.
    */
   private boolean canLossDoHarm(Directory directory) {
     return FormatFeature.LOCALITIES.isOn(node.formatLevel())

@@ -46,9 +46,11 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
   @Override
   public StreamObserver<CurrentTermRequest> currentTerm(
       StreamObserver<CurrentTermAnswer> observer) {
+    // Without a handler, gRPC throws if an answer is sent after the asker has cancelled.
     ((ServerCallStreamObserver<CurrentTermAnswer>) observer).setOnCancelHandler(() -> {});
     TermQueries queries = new TermQueries(observer);
     open.add(queries);
+    // A concurrent close() may have gone through the open streams before this one was added.
     if (isClosed) {
       queries.onCompleted();
     }

@@ -50,6 +50,13 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
     return channelsFor(node, caller);
   }
 
+  /**
+   * Opens channels whose calls go to the ports for servers, and carry the caller's token and the
+   * header that describes the caller.
+   *
+   * <p>The header names a user only if the caller is a local user without a token, as after a login
+   * of SQL. For a caller with a token, the other node learns the user from the token.
+   */
   public static Channels channelsFor(NodeParts node, Caller caller) {
     Optional<Identity> certificate = caller.connection().certificate();
     Metadata headers = new Metadata();
@@ -137,6 +144,10 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
   /**
    * Refuses a request for rows or keys if its answer would pass through a region outside their
    * residency domain.
+   *
+   * <p>A table with residency by home has several domains, and {@code mayHold} picks the right one
+   * by the rows' home. This node's region stands in for that home, so {@code through} must then be
+   * in the same domain as this node. For any other table, only {@code through} matters.
    *
    * @param through the region of the node that calls in the caller's name
    */

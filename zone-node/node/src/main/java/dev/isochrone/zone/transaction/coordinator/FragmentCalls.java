@@ -104,11 +104,15 @@ public final class FragmentCalls {
     Call.Compute.Scope scope =
         calls().isLocal(region) ? Call.Compute.Scope.ROUND : Call.Compute.Scope.ROUNDS;
     // A digest is a hash of the rows that were read, with which the commit can validate the ranges.
-    // Reads of copies, lookups in other tables and reads above the limit of rows get none.
+    // The call asks for none if it reads copies, if it looks up rows in other (colocated) tables,
+    // or if the transaction has read more rows than it remembers, so that it can only read anyway.
     boolean needsDigests =
         !job.readsCopies()
             && job.colocated().isEmpty()
             && reads.count() <= TransactionLimits.ROWS_MAX;
+    // At the home, the moment says whether the time is known to cover all acknowledged writes. If
+    // not, the leader confirms that it leads, and may read at a later time. Copies are read at
+    // exactly this time on any replica, so their moment claims to cover the partition.
     Call.Moment moment =
         job.readsCopies()
             ? new Call.Moment(at, Call.Moment.Covers.PARTITION)

@@ -123,6 +123,12 @@ record ScanCursor(
         : Bytes.EMPTY;
   }
 
+  /**
+   * Encodes a position of the scan.
+   *
+   * @param from the lowest stored key that is still to be read; empty to begin at the start of the
+   * slot
+   */
   private static Bytes token(HomesVersion version, RegionEntry home, Slot slot, Bytes from) {
     return version
         .write(new ByteWriter().u8(FORMAT))

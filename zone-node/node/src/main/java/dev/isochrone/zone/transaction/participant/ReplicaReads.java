@@ -42,8 +42,10 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
             .flatMap(origin -> routes.directory().regionName(origin).stream())
             .collect(Collectors.toSet());
     Checks.require(OwnSlots.checkBegun(replica));
-    // Check twice. The safe time must have reached the moment before the snapshot is taken, and the
-    // floor must not have passed the moment afterwards.
+    // Check twice, because both ends of the servable span advance. The safe time must have reached
+    // the moment before the snapshot is taken, or the snapshot could lack writes up to the moment.
+    // The floor must not have passed the moment afterwards, or history could already have dropped
+    // versions that the read needs.
     check(routes, homes, replica.metadata());
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
       check(routes, homes, snapshot.metadata());
@@ -79,7 +81,10 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
               .gateway()
               .moments()
               .span(Moments.Rows.in(routes.directory(), table, homes), replica);
-      // A replica that can't even serve MAX has no safe time yet.
+      // Three things make the replica too stale for any moment. It has no safe time yet, which
+      // canServe(MAX) tests. Or its log has yet to get rows that a departure hands over to this
+      // region, although its frontiers have passed their times. Or its log and the directory are at
+      // different stages of a relocation, and so disagree on the rows that this region holds.
       if (!span.canServe(HlcTimestamp.MAX)
           || DepartingHomes.mayLackRows(table, routes.directory(), replica)
           || DepartingHomes.isAtAnotherStage(table, routes.directory(), metadata)) {

@@ -75,6 +75,9 @@ public final class Cuts {
     Routes routes = homes.routes();
     Checks.require(OwnSlots.checkBegun(leader).or(leader::checkServing));
     PartitionMetadata metadata = leader.metadata();
+    // The controller, this node and the partition's log must have the same home version, and so
+    // agree on the rows that the partition has inherited. The cut must be open here too, in the
+    // same step.
     if (routes.homeVersion() != homeVersion
         || metadata.parts().freeze().homeVersion() != homeVersion
         || !routes.versions().openCuts().contains(cut)) {
@@ -96,9 +99,12 @@ public final class Cuts {
   }
 
   /**
-   * The time up to which this partition has the failed region's transactions whole. A new region
-   * that still lacks its first copy of those rows refuses: its time would be MIN, and all heirs
-   * would revert every row.
+   * The time up to which this partition has the failed region's transactions whole, which is that
+   * region's resolved timestamp as it has arrived here.
+   *
+   * <p>A region that has joined after the failed one may still lack its first copy of those rows.
+   * It refuses, because its time would be MIN. The cut must be a time up to which all heirs have
+   * the transactions, so all heirs would then revert every row.
    */
   private HlcTimestamp proposeTime(Region failed, Routes routes, PartitionMetadata metadata)
       throws RefusedException {
@@ -121,6 +127,7 @@ public final class Cuts {
       int partition, CutRevert revert, List<SlotRange> slots) {
     Run run = runs.get(partition);
     int homeVersion = revert.routes().homeVersion();
+    // The comparison reuses the run's own answer, so only the other three components can differ.
     if (run == null || !run.equals(new Run(revert.cut(), homeVersion, slots, run.answer()))) {
       run = new Run(revert.cut(), homeVersion, slots, revert.run(slots));
       runs.put(partition, run);

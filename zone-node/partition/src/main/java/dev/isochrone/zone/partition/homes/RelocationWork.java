@@ -68,7 +68,14 @@ public final class RelocationWork {
         .orElse(List.of());
   }
 
-  /** A peer that was away too long gets the rows with its copy of all rows instead. */
+  /**
+   * Whether a peer has the outbox up to this sequence, or was removed and needs nothing.
+   *
+   * <p>A peer that was away too long has missed changes that are trimmed by now. It is not {@code
+   * ACTIVE} until a copy of all rows begins for it, and gets the handed-over rows with that copy
+   * instead. So it must also have acknowledged the end of the copy, which is {@code Long.MAX_VALUE}
+   * while the copy's last row is not in the outbox yet.
+   */
   private static boolean hasReceived(PeerProgress peer, long sequence) {
     long end = Math.max(sequence, peer.copy().map(PeerProgress.Copy::end).orElse(0L));
     return peer.state() == PeerProgress.State.REMOVED
@@ -107,9 +114,17 @@ public final class RelocationWork {
   }
 
   /**
-   * Whether the work of the stage may begin: the leader is ready and has lost no changes, no cut is
-   * open, and the partition has all that any region wrote before the stage. It also waits for
-   * departures, which send rows to regions that don't hold them yet.
+   * Whether the work of the stage may begin. A pass sees each row only once, so the partition must
+   * have all its rows, and their holders must be settled:
+   * <ul>
+   * <li>The leader is ready, is not still copying its rows after a split, and has no loss of
+   * changes to repair.
+   * <li>Its region is still in the cluster, and no departure is pending. A departure sends rows to
+   * regions that don't hold them yet.
+   * <li>No cut is open, whose heirs would still revert rows.
+   * <li>The partition has all that any region wrote before its freeze for this stage, with the
+   * outcomes of the transactions that were prepared by then.
+   * </ul>
    */
   private boolean isDue(Directory current, Relocation relocation, PartitionMetadata metadata) {
     return replica.isReadyForWrites()

@@ -73,7 +73,14 @@ final class TablePass {
     return isDone || directory.table(tableId).isEmpty();
   }
 
-  /** Proposes the next step; empty if the peers must catch up first. */
+  /**
+   * Proposes the next step; empty if the peers must catch up first.
+   *
+   * <p>In COPY, the position up to which the outbox is trimmed serves as the one that the peers
+   * have acknowledged. In FORGET, a row is chosen if it is <b>foreign</b>: this region is no holder
+   * of it in the new placement. The steps go through the rows, and after the last of them through
+   * the conflict records.
+   */
   Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next(Directory directory) {
     TableSpec table = directory.table(tableId).orElseThrow();
     Bytes after = lastRows.map(RowStep::upTo).orElse(Bytes.EMPTY);
@@ -102,9 +109,12 @@ final class TablePass {
   }
 
   /**
-   * Whether this region must send a row to a new holder. A row's home does that; in a multi-master
-   * table, the first region by name. During COPY, the "other holders" are those of the future
-   * placement, and only those without a copy need the row.
+   * Whether this region must send a row to a new holder. That needs two things.
+   *
+   * <p>This region is the row's one sender: its home, or in a multi-master table the first region
+   * by name. And some region gets the row that does not have it yet. During COPY, {@code
+   * otherHolders} are the holders in the future placement, while {@code holds} asks the present one
+   * whether {@code other} already stores the rows whose home is this region.
    */
   private boolean handsOver(Directory directory, TableSpec table, StoredKey key) {
     Optional<Region> home =
@@ -117,9 +127,11 @@ final class TablePass {
   }
 
   /**
-   * Forgets the next page of conflict records. After the last page, a former holder logs one more
-   * command even without keys. That ends the table's history, which can have rows that a split gave
-   * away.
+   * Forgets the conflict records of the foreign rows in the next page.
+   *
+   * <p>Each {@code Forget} command also discards the table's history. A partition may have had
+   * nothing to forget, and still have the history of rows that a split gave away. So after the last
+   * page, a region that loses rows of the table logs one more command, even without keys.
    */
   private CompletableFuture<Outcome<ApplyResult.Acknowledged>> forgetConflicts(
       Directory directory) {
@@ -138,6 +150,11 @@ final class TablePass {
         });
   }
 
+  /**
+   * The command that removes these rows with their conflict records. It names the home version at
+   * which they were chosen. Apply refuses it if the partition has heard of a later one, which may
+   * have brought the rows back.
+   */
   private Command forget(Directory directory, List<StoredKey> keys) {
     return new RetentionCommand.Forget(directory.overrides().versions().current(), tableId, keys);
   }

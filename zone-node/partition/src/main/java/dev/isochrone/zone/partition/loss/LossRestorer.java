@@ -116,6 +116,8 @@ public final class LossRestorer {
       isComplete &= pass.isComplete();
       pass.advance(region);
     }
+    // The command names the loss and the layout version of the restored slots. So it has no effect
+    // if it is proposed twice, or if a merge has meanwhile added slots that no pass has covered.
     if (isReported && isComplete) {
       replica.proposeAndForget(
           new LossCommand.EndRestore(due.loss().position(), due.own().layoutVersion()));
@@ -129,6 +131,10 @@ public final class LossRestorer {
       this.due = due;
     }
 
+    /**
+     * Asks for the versions after {@code since}, the time up to which the partition still has the
+     * versions of all regions.
+     */
     @Override
     public RestorePage.Query query(SlotRange slots, Bytes from) {
       Region self = directory.get().regionName(due.own().self().origin()).orElseThrow();
@@ -136,8 +142,10 @@ public final class LossRestorer {
     }
 
     /**
-     * Logs a page, unless its sender knows newer homes. With its older directory, the partition
-     * would serve rows that have left it.
+     * Logs a page, unless its sender has a later home version than this node. Rows of the page may
+     * then have moved to another home. With its older directory, the partition would still take
+     * itself for their home, and serve them. The refusal stops the pass until a later {@code
+     * advance} tries again.
      */
     @Override
     public CompletableFuture<Outcome<ApplyResult.Acknowledged>> take(RestorePage page) {

@@ -55,7 +55,12 @@ final class DeletionHorizon {
 
   /**
    * Takes the result of a {@link Survey}. The result counts only if every partition knows exactly
-   * the regions that have answered; otherwise the horizon falls back to {@code HlcTimestamp.MIN}.
+   * the regions that have answered; otherwise the horizon falls back to {@code HlcTimestamp.MIN}. A
+   * region that only some partitions know, for example while it joins, could send older versions
+   * that this survey does not cover.
+   *
+   * <p>A survey that ends a round also begins the next one. If the changes of the first survey can
+   * still arrive, nothing changes, and a later survey tries again.
    */
   void onSurvey(PartitionMetadata metadata, List<PartitionProgress> others) {
     List<PartitionProgress> all = new ArrayList<>(others);
@@ -78,6 +83,8 @@ final class DeletionHorizon {
     regions = asked;
     merged = metadata.parts().split().merged();
     first = List.copyOf(others);
+    // A partition has the versions of all regions, and so their deletions, up to its time
+    // `complete`. The least of these times is the T of the new round.
     next =
         all.stream().map(PartitionProgress::complete).min(Comparator.naturalOrder()).orElseThrow();
   }
@@ -91,6 +98,11 @@ final class DeletionHorizon {
    * Whether all changes that the other regions' outboxes had at the first survey are applied here,
    * and are trimmed from these outboxes, so that they can't be sent again. Both surveys list the
    * partitions in the same order.
+   *
+   * <p>{@code written} is the last sequence of an outbox, and {@code trimmed} the last one that it
+   * has removed, so these two compare directly. A cursor counts in the numbers of the link instead,
+   * which are the sequences plus the sender's {@code offset}. That offset is 0 until the sender
+   * loses changes and renumbers its outbox.
    */
   private boolean hasPassed(PartitionMetadata metadata, List<PartitionProgress> later) {
     for (int i = 0; i < first.size(); i++) {

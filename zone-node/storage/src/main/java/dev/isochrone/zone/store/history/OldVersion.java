@@ -114,7 +114,10 @@ public record OldVersion(
     return isOvertaken ? row.orElseThrow().version() : greater;
   }
 
-  /** The erasure that this entry shows. It hides all lesser versions of the row. */
+  /**
+   * The erasure that this entry shows: its greater version if that is one, and otherwise its old
+   * version if that is one. An erasure hides all lesser versions of the row.
+   */
   Optional<Version> erasure() {
     return isErased
         ? Optional.of(greater)
@@ -133,11 +136,19 @@ public record OldVersion(
     return until.isAfter(at) && !since().isAfter(at);
   }
 
-  /** Whether this entry shows that several entries of its row can cover one time. */
+  /**
+   * Whether this entry shows that several entries of its row can cover one time.
+   *
+   * <p>Normally each entry begins where the one before ends, so only one covers a time. An
+   * overtaken version breaks that, because it was added to a period that already had its entries.
+   * So does an old version with a later time than the greater one. That can happen after a move,
+   * because versions are ordered by home epoch first, and only then by time.
+   */
   boolean isOutOfOrder() {
     return isOvertaken || since().isAfter(until);
   }
 
+  /** The time of the old version, from which on the entry holds; MIN if the row had none. */
   private HlcTimestamp since() {
     return row.isEmpty() ? HlcTimestamp.MIN : row.get().time();
   }

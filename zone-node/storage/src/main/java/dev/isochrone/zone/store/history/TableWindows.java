@@ -36,6 +36,11 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
   /**
    * Whether the region {@code holder} is known to store all rows of a table before the removal of a
    * departing region ends. Otherwise that removal may bring it rows without their history.
+   *
+   * <p>That is always so if the table has copies in all regions. Otherwise the directory must say
+   * that the holder has all rows of its domain, and must still list the departing region. A
+   * directory without that region describes the holders after the removal, which says nothing about
+   * the time before.
    */
   @Override
   public boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
@@ -58,8 +63,10 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
   public Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
     Directory now = directory.get();
     for (Cut cut : now.overrides().versions().cuts()) {
-      // The version is from before the failover, its time is after the cut, the failed region wrote
-      // it, and its table is transactional. A cut whose time is not known yet matches every time.
+      // Four things must hold. The version is from before the failover, whose home version is
+      // `since`. Its time is after the cut's, and before the cut's end if the cut has ended; an
+      // open cut whose time is not known yet matches every time. The failed region wrote it. And
+      // its table is transactional, because a cut concerns no others.
       if (version.homeEpoch() < cut.since()
           && (cut.isOpen() ? cut.at().stream().allMatch(time::isAfter) : cut.hides(time))
           && now.regionName(version.stamp().origin()).equals(Optional.of(cut.region()))

@@ -84,7 +84,9 @@ final class Conversion {
       while (entries.hasNext()) {
         KvEntry entry = entries.next();
         if (bytes >= editor.policy().fileBytesMin()) {
-          // Without the version, which an overwrite may lower before the next step.
+          // For a row, the copy continues at its key without the version. A newer version has a
+          // lower key in Xodus. If the row is overwritten before the next step, a position with the
+          // present version would lie behind the row, and that step would skip it.
           return Optional.of(
               RunKeys.of(
                   family,

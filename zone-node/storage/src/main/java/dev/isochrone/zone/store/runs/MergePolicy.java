@@ -68,7 +68,15 @@ record MergePolicy(long fileBytesMin) {
     return fileBytes(list) / 4;
   }
 
-  /** A merge that must precede the next flush. It slows writers down to the speed of merges. */
+  /**
+   * A merge that must precede the next flush. It slows writers down to the speed of merges. There
+   * are three causes:
+   * <ul>
+   * <li>A stack has several runs, and over twice the wanted size. A complete merge cuts it.
+   * <li>A stack has over {@code RUNS_MAX} runs. All but the oldest are merged.
+   * <li>The store's garbage exceeds {@code GARBAGE_OVERDUE}.
+   * </ul>
+   */
   Optional<Merge> overdue(RunList list) {
     long stackBytesMax = 2 * fileBytes(list);
     for (int i = 0; i < list.stacks().size(); i++) {
@@ -90,6 +98,10 @@ record MergePolicy(long fileBytesMin) {
         .or(() -> ofSmallStacks(list));
   }
 
+  /**
+   * The complete merge of the stack with the largest share of garbage. Empty unless the garbage of
+   * the whole store exceeds both this percentage of its oldest runs and {@code smallBytes}.
+   */
   private Optional<Merge> ofGarbage(RunList list, int percent) {
     List<RunStack> stacks = list.stacks();
     long oldest = stacks.stream().mapToLong(stack -> stack.oldest().bytes()).sum();
@@ -106,7 +118,9 @@ record MergePolicy(long fileBytesMin) {
 
   /**
    * Estimates the replaced bytes in a stack. It assumes that each newer entry replaces one in the
-   * oldest run, which may be larger than the newer one.
+   * oldest run, and takes the greater of two estimates: the size of the newer runs, and the size of
+   * as many average entries of the oldest run. The second one matters if the newer entries are
+   * small, as deletions of large rows are.
    */
   private static long garbage(RunStack stack) {
     Run oldest = stack.oldest();
@@ -127,6 +141,9 @@ record MergePolicy(long fileBytesMin) {
       int similar = 0;
       for (int count = 1; count <= runs.size(); count++) {
         int own = tierOf(runs.get(count - 1));
+        // The runs are listed newest first. `tier` is the highest tier so far, and `similar` counts
+        // its runs. A run of a higher tier starts the count again, and a lower one is only taken
+        // along.
         similar = own > tier ? 1 : similar + (own == tier ? 1 : 0);
         tier = Math.max(tier, own);
         if (similar == SIMILAR_RUNS) {
@@ -151,6 +168,10 @@ record MergePolicy(long fileBytesMin) {
     return fileBytesMin / 16;
   }
 
+  /**
+   * Joins the first two neighbouring stacks that together have less than half of {@code
+   * sharedBytesMax}.
+   */
   private Optional<Merge> ofSmallStacks(RunList list) {
     long bytesMax = sharedBytesMax(list) / 2;
     return IntStream.range(1, list.stacks().size())
