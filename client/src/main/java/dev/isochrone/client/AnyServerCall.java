@@ -96,6 +96,12 @@ final class AnyServerCall<Q, A, V> {
         || refusals.contains(RefusalCode.NOT_CONFIRMED);
   }
 
+  /**
+   * Sends the request to the server at {@code next}, or fails if no server or no time is left. A
+   * call gets {@code ATTEMPT_TIMEOUT_MAX}, so that a silent server leaves time for the others. It
+   * gets all remaining time instead if no other server follows, if less time than that remains, or
+   * if the request can't be repeated. A timeout would leave the outcome of such a request unknown.
+   */
   private void send(List<Address> servers, int next, Refusal lastRefusal) {
     Duration remaining = deadline.remaining();
     if (next == servers.size() || remaining.isNegative() || remaining.isZero()) {
@@ -140,6 +146,9 @@ final class AnyServerCall<Q, A, V> {
 
       @Override
       public void onFailure(StatusRuntimeException failure, SendState sendState) {
+        // LATER and ELSEWHERE mean that the request had no effect, or may be repeated. If a server
+        // does not answer a request that was sent, `ofRead` gives such a refusal, but `ofWrite`
+        // gives OUTCOME_UNKNOWN, which ends the call.
         Refusal refusal =
             isRepeatable ? GrpcRefusals.ofRead(failure) : GrpcRefusals.ofWrite(failure, sendState);
         refusals.add(refusal.code());

@@ -66,6 +66,8 @@ final class DomainPages implements RowScan.Pages {
     // The token records the version of the table's home rule at the first page. If the rule changes
     // later, rows may have changed domains, and `requireUnchanged` refuses.
     DomainToken from = DomainToken.decode(resume, domains, spec.versions().rule());
+    // A refusal is kept for later. The node may have refused because the client's directory was
+    // old, and the client has then fetched a newer one, by which the next lines judge first.
     Outcome<ScanPage<ScannedRow>> outcome = FieldPath.toOutcome(() -> read(from));
     requireSameTable(resume);
     int ruleVersion = directory.get().table(table.id()).orElse(spec).versions().rule();
@@ -85,6 +87,9 @@ final class DomainPages implements RowScan.Pages {
   /**
    * Refuses to go on if another table has taken the name since the first page. Nodes check this
    * only within a domain, because the scan of the next domain begins without their token.
+   *
+   * <p>On the first page, {@code resume} is still the token of the options. Another id then only
+   * shows that the client's directory was old, and the scan continues with the present table.
    */
   private void requireSameTable(Bytes resume) throws RefusedException {
     TableSpec present = directory.get().table(table.name()).orElse(table);

@@ -81,6 +81,9 @@ final class TransactionStream {
     SendState sendState = SendState.NOT_SENT;
     try {
       await(connected, Math.min(CONNECT_MAX.toNanos(), deadline.remainingNanos()));
+      // The order of these two lines matters, because onClose can run at any time. It sets `end`,
+      // and then fails the future that it finds. So either it fails the new future, or `end` is
+      // seen here.
       answer = new CompletableFuture<>();
       StatusRuntimeException ended = end; // A later end fails the new future.
       if (ended != null) {

@@ -63,6 +63,8 @@ sealed interface MemberStep {
             .or(() -> first(group.all(), union(target, group.leader())))
             .or(() -> first(group.all(), target));
     boolean isLost = leaving.isPresent() && group.silent().contains(leaving.get());
+    // A member joins first unless the group already has more members than the target, or the member
+    // that leaves is silent (isLost) in a group of three or more.
     boolean isAddingFirst =
         group.all().size() <= target.size() && !(isLost && group.all().size() > 2);
     // indexOf is -1 for a member that is no latecomer, so such members come first.
@@ -73,7 +75,8 @@ sealed interface MemberStep {
             .min(
                 Comparator.<MemberId>comparingInt(group.latecomers()::indexOf)
                     .thenComparing(Comparator.naturalOrder()));
-    // A member that is neither answering nor silent is not in contact with this leader at all.
+    // A member that is neither answering nor silent is not in contact with this leader at all. The
+    // leader then hands over to the successor, an answering member that stays.
     boolean isConnected =
         group.all().stream()
             .allMatch(m -> group.answering().contains(m) || group.silent().contains(m));
@@ -94,6 +97,8 @@ sealed interface MemberStep {
     } else if (leaving.isEmpty()) {
       return new End();
     }
+    // A member must leave, and all members that stay answer. A leader that must leave too hands
+    // over first, if another member can lead.
     return target.contains(group.leader()) || successor.isEmpty()
         ? new Remove(leaving.get())
         : new Transfer(successor.get());

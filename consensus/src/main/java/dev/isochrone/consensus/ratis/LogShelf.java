@@ -52,6 +52,8 @@ final class LogShelf {
     List<LogSegmentReader> all = new ArrayList<>(LogSegmentReader.find(directory, ""));
     all.addAll(segments);
     all.sort(Comparator.comparingLong(LogSegmentReader::from));
+    // Walk back from the newest segment to the first gap. Only shelved segments may lie before that
+    // gap; one of Ratis' own there means that a segment is missing.
     int first = Math.max(0, all.size() - 1);
     while (first > 0 && all.get(first - 1).isContinuedBy(all.get(first))) {
       first--;
@@ -76,9 +78,11 @@ final class LogShelf {
 
   /**
    * Shelves the segments before this index, except for the latest ones, from which other members
-   * may catch up. Ratis must not be using the log.
+   * may catch up. A segment is before the index if all its entries are, so the open segment never
+   * is. Ratis must not be using the log.
    *
-   * @param keptBytes how much of the log before the index stays with Ratis
+   * @param keptBytes how much of the log before the index stays with Ratis. Segments are kept from
+   * the newest one backwards until they have at least this size
    */
   synchronized void shelveBefore(long index, long keptBytes) throws IOException {
     List<LogSegmentReader> before =
@@ -96,7 +100,8 @@ final class LogShelf {
 
   /**
    * If a segment before this index is damaged, shelves it and all earlier segments, so that Ratis
-   * reads no damaged one. Ratis must not be using the log.
+   * reads no damaged one. A segment counts as damaged if anything but zeros follows its sound
+   * entries ({@code rest}). Ratis must not be using the log.
    */
   synchronized void shelveDamagedBefore(long index) throws IOException {
     for (LogSegmentReader segment : LogSegmentReader.find(directory, "")) {

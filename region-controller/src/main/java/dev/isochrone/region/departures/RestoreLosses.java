@@ -53,7 +53,14 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
     return new RestoreLosses(silent, named, remaining).applyTo(published);
   }
 
-  /** Returns the copy without the tables, and with the departures of the lost regions begun. */
+  /**
+   * Returns the copy without the tables and those that they own, such as their indexes, and with
+   * the departures of the lost regions begun.
+   *
+   * <p>The lost regions are the silent ones, and a region that is still joining if the operator has
+   * named it. Any other named region has a node that answers, so the restore is refused, unless the
+   * copy has declared that region lost already.
+   */
   public GlobalDirectoryState applyTo(GlobalDirectoryState copy) throws RefusedException {
     GlobalDirectoryState state = copy;
     for (TableName name : tables) {
@@ -100,8 +107,9 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
   }
 
   /**
-   * Declares a region lost. No survey says up to which time the other regions share its versions,
-   * so the departure names the earliest time, and they relay all its versions to each other.
+   * Declares a region lost. An ordinary departure begins with a survey of the time up to which all
+   * other regions have the region's versions. A restore has no such survey. So the departure names
+   * the earliest time, and the other regions relay all the lost region's versions to each other.
    */
   private static GlobalDirectoryState seal(GlobalDirectoryState state, Region region)
       throws RefusedException {

@@ -69,6 +69,8 @@ public final class WriterRounds {
     } else if (nanos - round.askedNanos() > AGE_MAX.toNanos()) {
       return Decision.paused("the reports of the nodes are too slow");
     }
+    // There is a gap if these are not the nodes of the last round that counted, as in the first
+    // round, or if a node's report does not cover all the time since its last one.
     boolean hasGap =
         !since.keySet().equals(round.answers().keySet())
             || !round.answers().values().stream().allMatch(NodeWriters::isComplete);

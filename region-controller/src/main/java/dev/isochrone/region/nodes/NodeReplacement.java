@@ -85,6 +85,16 @@ public final class NodeReplacement {
     return moves;
   }
 
+  /**
+   * Plans a move for each log whose <b>target</b> has the leaving node. The target is the nodes
+   * that shall store the log: its replicas, or the destination of a move that is under way.
+   *
+   * <p>The new node must be the one that {@code by} names, or without {@code by} an available one.
+   * It must also be outside the zones of the nodes that stay, which rules out these nodes
+   * themselves. Among such nodes, those of the leaving node's zone come first, then those with the
+   * least load, and then the least id. Each choice adds to the node's load, so that the logs spread
+   * out.
+   */
   private Outcome<List<StartMove>> plan(Optional<NodeId> by) {
     List<StartMove> moves = new ArrayList<>();
     for (PartitionEntry partition : region.layout().partitions()) {

@@ -55,12 +55,15 @@ public record LostPublications(
 
   /** Refused if a node that could tell does not answer, or if a patch might undo later writes. */
   public GlobalDirectoryState applyTo(GlobalDirectoryState copy) throws RefusedException {
+    // The first home version that the copy does not know. If the lost directory has sealed a commit
+    // that the copy shows without a seal, the fence of that seal is at least this version.
     int unknownVersion = copy.homes().versions().next().current();
     GlobalDirectoryState state = copy;
     for (String id : copy.commits().byId().keySet()) {
       CommitChanges commit = new CommitChanges(state, id);
-      // The two cases of the class comment: a decided commit with patches but without its seal, and
-      // a sealed one. The second matters only if nodes are lost for good.
+      // The two cases of the class comment. `needsNode` holds for a decided commit that has patches
+      // but no seal, and PATCHED is a decided commit with its seal. The second case matters only if
+      // nodes are lost for good.
       if (commit.needsNode()) {
         state = publishIfFenced(state, id, unknownVersion);
       } else if (!named.isEmpty() && commit.phase() == CommitChanges.Phase.PATCHED) {
@@ -73,6 +76,12 @@ public record LostPublications(
   /**
    * Publishes a commit if all partitions may have frozen this home version. It leaves the commit
    * open if a region is certainly behind, which needs the answers of all its remaining nodes.
+   *
+   * <p>It asks only the regions that a publication of this commit waits for under any directory
+   * ({@code alwaysAwaited}). If one of them is behind, the lost directory can't have published the
+   * commit. Each node answers with the slots that have passed the fence there, and a region is
+   * <b>behind</b> if some slot is in none of its answers. A silent region can't answer, so it never
+   * counts as behind.
    */
   private GlobalDirectoryState publishIfFenced(GlobalDirectoryState state, String id, int fence)
       throws RefusedException {
@@ -84,6 +93,8 @@ public record LostPublications(
                 .map(name -> directory.region(name).orElseThrow())
                 .toList();
     List<Frozen> answers = survey.ask(directory.cluster().id(), regions, fence).join();
+    // No replica that has answered has passed the fence. So none of them has a write from after a
+    // publication, which the patch could undo.
     if (!isSealed && answers.stream().allMatch(answer -> answer.slots().isEmpty())) {
       return state; // A replica passes the fence before it gets any later write.
     }
@@ -104,6 +115,10 @@ public record LostPublications(
     return publish(isSealed ? state : seal(state, id, at), id, at);
   }
 
+  /**
+   * Seals a commit whose seal the copy lacks, so that it is published without applying its patches
+   * again. Refused unless the operator has given up each patch by dropping its hidden table.
+   */
   private GlobalDirectoryState seal(GlobalDirectoryState state, String id, HlcTimestamp at)
       throws RefusedException {
     for (Open part : ClosedTables.parts(state.tables(), id)) {

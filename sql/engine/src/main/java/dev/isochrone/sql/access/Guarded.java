@@ -52,6 +52,11 @@ public record Guarded(
     return of(schema.object(relation.spec().name()).orElseThrow());
   }
 
+  /**
+   * A schema, here called a namespace. Until a protection is stored for it, {@code public} has its
+   * initial one: it belongs to the database's owner, and all roles may use it. Any other schema
+   * then has {@code Protection.NONE}.
+   */
   public static Guarded of(Schema schema, Schema.Namespace namespace) {
     Protection initial =
         namespace.name().equals(Schema.PUBLIC)
@@ -150,6 +155,10 @@ public record Guarded(
     return protection.acl().map(acl -> protection.has(Flag.OWNED) ? acl : withOwner(acl));
   }
 
+  /**
+   * Adds an item with all privileges of the owner, at the place that it has in an initial list:
+   * first, or second after the item for {@code PUBLIC} if objects of this kind begin with one.
+   */
   private Acl withOwner(Acl acl) {
     List<Acl.Item> items = new ArrayList<>(acl.items());
     boolean isPublicFirst =
@@ -160,7 +169,11 @@ public record Guarded(
     return new Acl(items);
   }
 
-  /** The protection after a change of the owner. */
+  /**
+   * The protection after a change of the owner. It begins with the privileges as the catalog shows
+   * them, so the new owner gets all privileges that a nominal owner only seemed to have. The new
+   * owner is not nominal.
+   */
   public Protection givenTo(String role) {
     return shownAcl().map(protection::with).orElse(protection).givenTo(role).with(Flag.OWNED, true);
   }

@@ -60,7 +60,9 @@ public final class Locks {
   }
 
   /**
-   * Locks the rows that a statement updates or deletes.
+   * Locks the rows that a statement updates or deletes. The scan's <b>restrictions</b>, its
+   * policies of row security, go before the other conditions. So a changed row that the policies
+   * now hide never reaches a condition that could reveal it by an error.
    *
    * @param readsMore whether the statement reads other rows afterwards
    */
@@ -82,6 +84,12 @@ public final class Locks {
    * Chooses the locks of a query's {@code FOR UPDATE} and similar clauses; {@code ofAll} then adds
    * them to the plan. A clause without {@code OF} applies to all tables. Of several clauses for one
    * table, the strongest counts.
+   *
+   * <p>A name after {@code OF} can also be a view or subquery, and then stands for the leaves of
+   * its plan. A leaf to which a clause applies must be a scan of a table, or else is refused. Two
+   * kinds of leaves are skipped instead: {@code VALUES}, and the <b>exempt</b> ones. These are
+   * functions and {@code WITH} queries, which take no locks, and subqueries with {@code LIMIT},
+   * which lock their rows by themselves.
    */
   Locks by(LockedItems items, List<Range> ranges, Context context) {
     for (Query.Locking clause : items.clauses()) {
@@ -93,6 +101,8 @@ public final class Locks {
       for (Node each : inputs) {
         if (each instanceof TableScan scan && (named.isEmpty() || named.contains(scan))) {
           if (!chosen.containsKey(scan)) {
+            // Once for each scan: check the right to lock, and test the policies of row security
+            // again before the other conditions, as in `ofTarget`.
             binding.security().restrictToLockable(scan);
             conditions.addAll(0, binding.planner().restrictions().of(scan));
           }
@@ -149,7 +159,10 @@ public final class Locks {
     return node;
   }
 
-  /** Whether a condition has a subquery or a volatile function, which may read other rows. */
+  /**
+   * Whether a condition has a subquery or a volatile function, which may read other rows. After a
+   * wait for a lock, the statement must still see those rows as they were before the wait.
+   */
   private boolean needsSnapshot() {
     return conditions.stream().anyMatch(each -> each.isVolatile() || Scalars.hasSubquery(each));
   }

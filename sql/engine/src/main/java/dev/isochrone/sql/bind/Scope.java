@@ -121,7 +121,10 @@ public record Scope(
         .toList();
   }
 
-  /** The range of {@code qualifier.*}. */
+  /**
+   * The range of {@code qualifier.*}. The qualifier names a row variable of PL/pgSQL if there is
+   * one and no range has that name, and otherwise an item of {@code FROM}.
+   */
   Range range(List<String> qualifier) {
     String name = qualifier.get(qualifier.size() - 1);
     return variables

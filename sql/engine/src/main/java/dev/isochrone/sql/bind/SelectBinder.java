@@ -51,6 +51,15 @@ final class SelectBinder {
     this.node = from.node();
   }
 
+  /**
+   * Binds all clauses, and stacks their nodes on the plan.
+   *
+   * <p>The clauses are bound first, because only then does {@code calls} have all aggregates,
+   * window calls and generators. At that point each expression reads the columns of {@code FROM}.
+   * If the query groups, everything that is evaluated above the grouping must read the group keys
+   * instead. {@code grouping.over} rewrites an expression in that way, and throws if it uses an
+   * ungrouped column.
+   */
   @SuppressWarnings("ReferenceEquality") // Asks whether a step was added.
   Rows bind() {
     List<NamedValue> columns = exprs.items(select.items());
@@ -70,7 +79,8 @@ final class SelectBinder {
           "DISTINCT ON with set-returning functions in the select list");
     }
     if (!keys.isEmpty() || select.having().isPresent() || !calls.aggregates().isEmpty()) {
-      // Set-returning functions in the group keys run before the grouping.
+      // Set-returning functions in the group keys run before the grouping. This call removes them
+      // from `calls`, so the second `expand` below adds only the remaining ones.
       expand(keys, scalar -> scalar);
       Grouping grouping = new Grouping(binding, node, keys, scope.ranges());
       values = values.stream().map(grouping::over).toList();
@@ -88,6 +98,8 @@ final class SelectBinder {
       addWindows(List.copyOf(calls.windowCalls().keySet()));
       expand(List.copyOf(calls.generators().values()), scalar -> scalar);
     }
+    // Each row of the result must be a row of `from` in order to be locked. `node` differs from
+    // `from` if a grouping, windows or generators were added above.
     if (query.isForUpdate()
         && (node != from || select.isDistinct() || !select.distinctOn().isEmpty())) {
       throw SqlException.notSupported(

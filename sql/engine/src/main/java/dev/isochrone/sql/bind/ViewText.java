@@ -65,7 +65,9 @@ public final class ViewText implements NameListener {
           List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
           for (int i = 0; i < columns.size(); i++) {
             // A view's width of a relation is the number of columns that the relation had at the
-            // view's creation.
+            // view's creation, so later positions are gained. A hidden home column is the
+            // exception: the view does not see it at any position, so it counts as gained exactly
+            // if the reader sees it.
             if ((used instanceof Table table && table.isHidden(columns.get(i)))
                 ? showsHome.test(table)
                 : i >= width) {
@@ -118,6 +120,10 @@ public final class ViewText implements NameListener {
     }
   }
 
+  /**
+   * Qualifies a bare column name if one of the view's relations has gained a column of that name.
+   * The bare name could otherwise be ambiguous today, or mean the new column.
+   */
   @Override
   public void onColumn(Expr.Name name, NamedValue column, Scope scope) {
     if (name.parts().size() == 1 && gained.containsValue(column.name())) {
@@ -125,6 +131,10 @@ public final class ViewText implements NameListener {
     }
   }
 
+  /**
+   * Replaces a star by the columns that the view sees, if one of their relations has gained
+   * columns.
+   */
   @Override
   public void onStar(Expr.Star star, List<NamedValue> columns, Scope scope) {
     if (columns.stream().noneMatch(column -> gained.containsKey(column.tableOid()))) {

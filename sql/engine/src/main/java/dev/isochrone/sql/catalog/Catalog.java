@@ -150,6 +150,11 @@ public final class Catalog {
     return DefinitionTexts.index(new Visible(context), index, /* isPretty= */ false);
   }
 
+  /**
+   * A system table whose rows are computed at each read. {@code keys} are the OIDs or names that
+   * the query looks up, if any. A table outside {@code pg_catalog} is in {@code
+   * information_schema}, which hides the objects that the role can't use.
+   */
   private static SystemTable table(Declaration declared) {
     BiConsumer<Visible, Rows> source = SOURCES.getOrDefault(declared.name(), (visible, rows) -> {});
     return new SystemTable(

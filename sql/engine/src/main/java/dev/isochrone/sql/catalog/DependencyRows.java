@@ -99,6 +99,13 @@ record DependencyRows(Visible visible, Rows rows) {
         .or(() -> visible.type(oid).map(any -> new Address("pg_type", oid)));
   }
 
+  /**
+   * Lists what an object depends on: its schema, and the targets of its edges in the graph of
+   * dependencies. It also ties a view's rule to the view, and an extension's types to the
+   * extension. Edges of foreign keys are left to {@code addParts}, and that from a sequence to its
+   * column to {@code addOwner}. The other {@code OWNED} edges belong to hidden tables, which the
+   * catalog does not show.
+   */
   private void addObject(SqlObject object, Address own) {
     Dependencies graph = visible.schema().dependencies();
     add(own, new Address("pg_namespace", visible.namespace(object.schema())), 'n');
@@ -117,6 +124,7 @@ record DependencyRows(Visible visible, Rows rows) {
     }
   }
 
+  /** The columns of the edge's target that a view reads; empty if the dependent is no view. */
   private List<Integer> columnsRead(Dependency edge) {
     return visible
         .schema()
@@ -141,6 +149,7 @@ record DependencyRows(Visible visible, Rows rows) {
       case COLUMN -> new Address(CLASS, oid, edge.number());
       case DEFAULT -> new Address("pg_attrdef", RelationRows.memberOid(oid, edge.number()));
       case TRIGGER -> new Address("pg_trigger", oid + edge.number());
+      // The graph has the same kind of edge for a policy of row security as for a check.
       case CHECK ->
           new Address(
               edge.dependent().definition().policies().stream()
@@ -183,7 +192,9 @@ record DependencyRows(Visible visible, Rows rows) {
           key, new Address(CLASS, reference.parent().oid()), reference.key().parentColumns(), 'n');
       add(key, new Address(CLASS, reference.parentIndex().oid()), 'n');
       if (reference.givesHome()) {
-        // A parent must inherit its own homes before it has children that inherit from it.
+        // pg_dump orders a restore by these rows. A parent must inherit its own homes before it has
+        // children that inherit from it. So this key depends on the key that gives the parent its
+        // homes.
         Reference.ofHomes(visible.schema(), reference.parent())
             .ifPresent(upper -> add(key, addressOf(upper), 'n'));
       }

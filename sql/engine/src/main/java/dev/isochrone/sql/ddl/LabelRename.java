@@ -49,6 +49,10 @@ record LabelRename(SqlObject type, String label, String newLabel) {
     }
   }
 
+  /**
+   * Renames the label in the type's definition, and in the stored expressions of the type's {@code
+   * users}: the type itself, and all objects that depend on it, directly or not.
+   */
   private void changeDefinitions(Edit edit) {
     Schema.UserType current =
         EnumTypes.get(edit, new QualifiedName(0, Optional.of(type.schema()), type.name()));
@@ -81,7 +85,11 @@ record LabelRename(SqlObject type, String label, String newLabel) {
 
   /**
    * Replaces the label in the constants of a stored expression, such as {@code 'sad'::mood}. It
-   * refuses a constant array or row that may contain the label.
+   * refuses a constant array or row that may contain the label, such as {@code '{sad,ok}'::mood[]}.
+   *
+   * <p>A match must not follow a quote, because it would then be the end of another label, as in
+   * {@code 'it''sad'::mood}. And the type's name must end with the match, so that {@code
+   * 'sad'::mood2} stays.
    */
   private String respell(String text) {
     if (CONTAINER
@@ -103,6 +111,11 @@ record LabelRename(SqlObject type, String label, String newLabel) {
     return SqlObject.textOf(Mention.Kind.TYPE, type.schema(), type.name());
   }
 
+  /**
+   * Plans a rewrite of each column of the table whose type is the enum or contains it. The new
+   * value is computed as text, and then cast back. {@code array_replace} swaps the labels, so a
+   * column that is no array is wrapped in an array of one element for it.
+   */
   private void rewrite(Edit edit, Table before) {
     for (SqlColumn column : before.columns()) {
       if (!column.type().contains(part -> part.oid() == type.oid())) {

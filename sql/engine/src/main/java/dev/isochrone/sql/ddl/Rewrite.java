@@ -85,7 +85,11 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     edit.then(new Rewrite(table, Map.of()));
   }
 
-  /** Refuses a rewrite that changes the stored keys or homes of a table with subjects. */
+  /**
+   * Refuses a rewrite that changes the stored keys or homes of a table with subjects. The keys and
+   * homes stay if all of these do: the key's columns, their values, the length of the partition
+   * key, the placement and the locality.
+   */
   private static void checkSubjects(Edit edit, Table before, Set<String> computed) {
     Table after = edit.current(before);
     List<KeyColumn> key = before.spec().key();
@@ -125,7 +129,12 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
         .collect(Collectors.toSet());
   }
 
-  /** Gives the table its new layout, and its indexes the placements that go with it. */
+  /**
+   * Gives the table its new layout, and its indexes the placements that go with it. In a table that
+   * has or had a locality, {@code fitKey} first decides whether the primary key can still be the
+   * stored key, or needs index entries of its own. The hidden table of an index gets a new
+   * placement if the table's placement changes, and always if the table has or had a locality.
+   */
   private static void layOut(
       Edit edit,
       Table table,
@@ -160,9 +169,15 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /**
-   * Rewrites the rows that this node may read. With residency by home, these are only the rows of
-   * its own domain. So the work is also recorded in the domain log, from which a node of each other
-   * domain repeats it at the commit. The transaction's workspace must have the edit.
+   * Rewrites the rows that this node may read. With residency by home, a table is <b>divided</b>:
+   * this node may read only the rows of its own domain. So the work is also recorded in the domain
+   * log, from which a node of each other domain repeats it at the commit. The transaction's
+   * workspace must have the edit.
+   *
+   * <p>New values in a table that is not divided also count as a write that only this node knows. A
+   * node that repeated the work could compute other values, for example with {@code random()}. The
+   * mark keeps later statements of the transaction from relying on such a repetition: they can't
+   * give the table a residency by home, for example.
    */
   void run(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Table after = edit.current(before);

@@ -78,6 +78,10 @@ final class UserFunctions {
   /**
    * Runs a step, but refuses if it changes what a function computes that an index uses. The index's
    * entries would no longer be those of its rows.
+   *
+   * <p>An index can use only immutable functions. The check visits all of them, and not only the
+   * one that the step names, because the <b>behavior</b> of a function includes the sources and
+   * settings of all functions that it may call.
    */
   private static void change(Editor editor, Consumer<Edit> step) {
     editor.run(edit -> {
@@ -107,6 +111,10 @@ final class UserFunctions {
    * Whether a dependency on a function is real. Stored texts name functions without their types, so
    * the graph has an edge to every overload. Returns false if a default, check or index calls only
    * other overloads than the edge's target.
+   *
+   * <p>To find that out, it binds the stored texts in the schema from before the edit. The edge
+   * counts as real in all other cases: the target is no function or has no overloads, the dependent
+   * is no table, the edge has no such text, or the text can't be bound.
    */
   static boolean isReal(Edit edit, Dependency edge) {
     Schema before = edit.draft().basis();
@@ -197,6 +205,9 @@ final class UserFunctions {
       throw duplicate(other.get());
     }
     boolean isOverloaded = edit.schema().functions(object.schema(), object.name()).size() > 1;
+    // Stored texts name a function without its types. With overloads, a use of the name may
+    // therefore mean another function, and must not simply get the new name. A use in the query of
+    // a view prevents the rename in any case.
     for (Dependency edge : edit.schema().dependencies().on(object.oid())) {
       if (isOverloaded || edge.kind() == Dependency.Kind.QUERY) {
         throw SqlException.notSupported(

@@ -72,6 +72,11 @@ final class ReadBudget {
   /**
    * Starts the race, and returns whether the ordered read should begin.
    *
+   * <p>The rival's <b>ways</b> are the lookups with which the fallback may begin, the best first. A
+   * way takes part if its entries can be read little by little: each of its indexes can be read in
+   * order, or is <b>per copy</b>, as the indexes of a multi-master table are. A way that uses only
+   * the index of the ordered read does not join the race.
+   *
    * @param path that of the ordered read
    * @param extraRows the cost of merging several ranges, in rows
    */
@@ -101,6 +106,8 @@ final class ReadBudget {
   /**
    * Reads a lookup's entries up to the head start, and returns whether it has ended before that. If
    * so, it passes the entries to the fallback where possible, which then need not read them again.
+   * That is possible if they are really all entries (no {@code hasGaps}) of a single path, and come
+   * from the hidden table of an index that is not inverted.
    */
   private boolean endsEarly(List<IndexPath> union, Iterator<?> entries) {
     List<?> first = Lists.newArrayList(Iterators.limit(entries, headStart));
@@ -140,7 +147,11 @@ final class ReadBudget {
     return entries.orElse(Collections.emptyIterator());
   }
 
-  /** Counts a row, and returns whether the ordered read may go on. */
+  /**
+   * Counts a row, and returns whether the ordered read may go on. The budget is spent if the rows
+   * so far cost more than half a scan, or if a lookup has no entry left. After the head start, each
+   * call takes one entry from each lookup.
+   */
   boolean take() {
     if (!isSpent && !isLifted) {
       isSpent =

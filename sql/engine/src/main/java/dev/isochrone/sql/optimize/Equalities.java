@@ -76,7 +76,16 @@ final class Equalities {
     query.outputs().stream().findFirst().ifPresent(first -> queries.put(first, query));
   }
 
-  /** Adds what one node of an unplanned query says. */
+  /**
+   * Adds what one node of an unplanned query says.
+   * <ul>
+   * <li>The conditions of a filter bind the columns below it.
+   * <li>The conditions of a join are filters in its right side, so they bind that side anyway. In
+   * an inner join they also bind the left side, because a left row without a partner is dropped.
+   * <li>Each output of a projection, or of a use of a {@code WITH} query, equals the slot that it
+   * copies.
+   * </ul>
+   */
   void add(Node node) {
     if (node instanceof Filter filter) {
       conditionsOf(filter).forEach(condition -> require(condition, filter.input()));
@@ -90,7 +99,10 @@ final class Equalities {
     }
   }
 
-  /** Notes that a row of {@code rows} affects the result only if it meets a condition. */
+  /**
+   * Notes that a row of {@code rows} affects the result only if it meets a condition. For {@code
+   * EXISTS}, it must meet the conditions that hold whenever the subquery has a row.
+   */
   private void require(Scalar condition, Node rows) {
     if (condition instanceof Subquery exists && exists.kind() == Subquery.Kind.EXISTS) {
       queryOf(exists).flatMap(Equalities::holding).forEach(inner -> require(inner, rows));
@@ -104,8 +116,15 @@ final class Equalities {
   }
 
   /**
-   * Binds the scanned columns behind a slot to the other side of an equality. For {@code x IN
-   * (SELECT y ...)}, it binds {@code x} to {@code y}, and also {@code y} to {@code x}.
+   * Binds the scanned columns behind a slot to the other side of an equality. {@code isAny} says
+   * that the other side is an array, of which any element may be equal. There are three cases:
+   * <ul>
+   * <li>The other side reads no slot and has no subquery. It is a constant, or a list of constants.
+   * <li>It is a subquery, as in {@code x = (SELECT y ...)}. For {@code x IN (SELECT y ...)}, it
+   * binds {@code x} to {@code y}, and also {@code y} to {@code x}, because a row of the subquery
+   * matters only if it equals {@code x}.
+   * <li>It is any other single value, which {@code bind} uses only if it is a slot.
+   * </ul>
    */
   private void requireEqual(ValueSlot slot, Comparison found, Node rows) {
     Stream<ValueSlot> columns = columnsOf(slot, rows);
@@ -125,6 +144,10 @@ final class Equalities {
     }
   }
 
+  /**
+   * Notes that a slot must equal a value, if that value is another slot, apart from conversions
+   * that change nothing, and the values of both types are compared and stored alike.
+   */
   private void bind(ValueSlot slot, Scalar value) {
     if (Scalars.withoutRelabels(value) instanceof ValueSlot other
         && Reference.canCompare(slot.type(), other.type())) {
@@ -159,6 +182,12 @@ final class Equalities {
    * Traces an output of a node back to the columns of scans that could test an equality on it
    * themselves. It finds none below a node whose result would change with fewer input rows, such as
    * a limit.
+   *
+   * <p>Filters, joins and sorts pass their inputs' slots on. That includes the right side of an
+   * outer join: if a right row is dropped, nulls take its place, and they fail the equality too.
+   * {@code Distinct} and {@code Aggregate} pass on only their keys, because an equality on a key
+   * drops whole groups. Projections, unions and {@code WITH} queries have slots of their own, which
+   * are traced by their positions.
    */
   private static Stream<ValueSlot> columnsOf(Scalar value, Node node) {
     if (!(Scalars.withoutRelabels(value) instanceof ValueSlot slot)

@@ -122,6 +122,12 @@ public enum Form {
     return best;
   }
 
+  /**
+   * Evaluates {@code FIELD}, {@code SUBSCRIPT} or {@code SLICE} from the values of its operands;
+   * null if one of them is null. A subscript is treated as a slice of one element: its only index
+   * is both the first and the last. A slice is cut down to the array's bounds, and a subscript
+   * outside them gives null.
+   */
   private @Nullable Object part(@Nullable Object[] values) {
     if (!(values[1] instanceof Long first)) {
       return null;

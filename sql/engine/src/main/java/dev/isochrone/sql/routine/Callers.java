@@ -79,8 +79,10 @@ final class Callers {
     } finally {
       sites.pop();
     }
-    // A function without a result gives nothing to its caller. Otherwise the caller's tables must
-    // suit what the function has read.
+    // A function without a result gives nothing to its caller, so what it has read is no longer
+    // carried. Otherwise the caller can write the result to its targets, or look it up in the
+    // tables that it reads. The targets must be within the domains of all carried tables. The reads
+    // are checked only against the tables that the function has added to those in `passed`.
     if (!usesResult) {
       carried = outer;
     } else if (!carried.isEmpty()) {
@@ -106,6 +108,10 @@ final class Callers {
    * Runs a statement of a function, after checking its tables against the carried ones. Its own
    * resident tables are carried afterwards if the function gets its rows, or if it fails, because
    * an error can show values too.
+   *
+   * <p>It also tells the session's channels of {@code NOTIFY} about the carried tables. The
+   * channels know which domains the present transaction has used, but a procedure can commit and
+   * keep its variables.
    *
    * @param tables the statement's tables, and whether it writes them
    */
@@ -144,6 +150,11 @@ final class Callers {
   /**
    * Runs DDL of a function, and fails if it changes a table that a waiting statement has planned
    * for.
+   *
+   * <p>{@code TRUNCATE} is checked before it runs. It is refused if a waiting statement uses a
+   * named table or a partition of one, and with {@code CASCADE} if such a statement uses any table.
+   * All DDL is also checked after it has run, by comparing the definitions of the used tables with
+   * those from before.
    *
    * @param isComputed whether the text comes from {@code EXECUTE}, and so could contain carried
    * values

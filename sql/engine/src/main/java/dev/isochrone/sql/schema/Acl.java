@@ -116,6 +116,9 @@ public record Acl(List<Item> items) {
    * too.
    */
   public Acl rootedAt(String owner, Acl ofTable) {
+    // `options` has the privileges that each role may pass on. Each round keeps the items'
+    // privileges that their grantors may pass on, and adds the grant options among them. It ends
+    // when a round adds none.
     SetMultimap<String, Privilege> options = HashMultimap.create();
     ofTable.items.forEach(item -> options.putAll(item.grantee, item.grantable));
     options.putAll(owner, List.of(Privilege.values()));

@@ -45,7 +45,12 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
           Types.TIMESTAMP,
           Types.TIMESTAMPTZ);
 
-  /** The half-open range with at least the values that have a prefix and are within the bounds. */
+  /**
+   * The half-open range with at least the values that have a prefix and are within the bounds. The
+   * bounds apply to the keys after the prefix. If the first of these is descending, its greater
+   * values come first, so the bounds swap their ends. Bounds that contradict each other give an
+   * empty range.
+   */
   Range<Bytes> range(
       List<? extends @Nullable Object> prefix, Optional<Bound> lower, Optional<Bound> upper) {
     ByteWriter start = encode(prefix);
@@ -63,9 +68,14 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   }
 
   /**
-   * Appends one end of a range. It uses as many values of the bound as are stored in the direction
-   * of the first one, and a bound that it has shortened becomes inclusive. Without a usable value,
-   * the range only excludes nulls.
+   * Appends one end of a range. A bound can have several values, which are compared as a row, as in
+   * {@code (a, b) > (1, 2)}. The bytes sort like such a row only as long as each key has the
+   * direction of the first one, and a type whose bytes sort like its values ({@code keepsOrder}; an
+   * enum's don't). The method leaves out the values from the first other key on.
+   *
+   * <p>A bound that it has shortened becomes inclusive: {@code (a, b) > (1, 2)} becomes {@code a >=
+   * 1}. Without a usable value, the range only excludes nulls, because it then runs from the mark
+   * {@code VALUE} to the mark {@code NULL_LAST}.
    */
   private void appendBound(ByteWriter out, int first, Optional<Bound> bound, boolean isEnd) {
     List<Object> values = bound.map(Bound::values).orElse(List.of());

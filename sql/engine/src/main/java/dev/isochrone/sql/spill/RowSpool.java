@@ -38,7 +38,8 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
 
   /**
    * Why the tail could not spill. The spool tries again when the tail has doubled, at {@code
-   * retryBytes}.
+   * retryBytes}. That field is 0 after a spill that has worked, and {@code Long.MAX_VALUE} if the
+   * memory may not use a file.
    */
   private @Nullable SqlException diskFailure;
 
@@ -76,7 +77,12 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
       // If the memory ran out because the tail could not spill, the disk is the real cause.
       throw diskFailure == null ? e : diskFailure;
     }
+    // Spill if no retry is pending at a greater size, and the tail is either too large or should
+    // give its memory to the other users of the `Memory`.
     if (memory.bytes() > retryBytes && (memory.bytes() > tailBytesMax || memory.isFull())) {
+      // Other users of the `Memory` share its file, and a failed write loses all buffered bytes. So
+      // theirs are flushed here, outside the `try`. A failure in `spill` then loses only a copy of
+      // the tail, which stays in the heap.
       memory.flush(); // Losing the bytes of other parts must fail the statement.
       try {
         spill();
@@ -101,7 +107,10 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     memory.clear();
   }
 
-  /** Keeps the first rows. It can't fail, because it leaves the file alone. */
+  /**
+   * Keeps the first rows. It can't fail, because it leaves the file alone: the block that has the
+   * new end keeps its bytes, and only gets a lower count.
+   */
   public void truncate(long size) {
     tail.subList((int) Math.max(0, size - spilled), tail.size()).clear();
     if (size < spilled) {

@@ -88,14 +88,25 @@ final class ChildMoves {
     return isMoving;
   }
 
-  /** Moves the children of the noted parents, and then their children. */
+  /**
+   * Moves the children of the noted parents, and then their children: a child that moves is noted
+   * as a moved parent in turn. Each foreign key is one of three cases:
+   * <ul>
+   * <li>The children don't take their homes from it, so they stay.
+   * <li>They do, and this statement may move rows, so they move now.
+   * <li>They do, but this statement runs within another write that still needs the rows' keys. The
+   * moves are postponed until that write ends.
+   * </ul>
+   */
   void finish() {
     while (!departures.isEmpty()) {
       Reference reference = departures.keySet().iterator().next();
       try (EditSpool moves = requireNonNull(departures.remove(reference))) {
         if (!reference.isHomeKey(context.schema())) {
-          // This foreign key gives no homes, so the children stay. The search is still begun: if
-          // the parent is deleted next, the locks that children took on its former key count, too.
+          // This foreign key gives no homes, so the children stay. The search is still begun for
+          // the parents' former keys, although nothing is read here. Another transaction may have
+          // locked a parent under its former key in order to add a child. If this transaction
+          // deletes the parent next, that lock must count too, and not only locks on the new key.
           moves.forEachBatch(batch -> {
             var _ = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
           });
@@ -120,23 +131,31 @@ final class ChildMoves {
     ReferenceReader references = new ReferenceReader(reference);
     PendingChecks.Check ofRemoved = PendingChecks.Check.ofParents(reference);
     if (writer.isDeferred(ofRemoved)) {
-      // A parent that is gone can return before its deferred check. The check of its removal knows
-      // only its last home, so this adds a check for the home that it had left.
+      // A parent may have moved from eu-west to us-east, and then been deleted. With a deferred
+      // foreign key, it can be inserted again before the check. The check of its removal knows only
+      // its last home, us-east, but its children are still in eu-west. So this adds a check for the
+      // home that it had left.
       writer.postpone(ofRemoved, references.absentFrom(parents, former));
     }
-    // Without a valid key, the children's table may lack a parent's home. Those children stay.
+    // `tiesHomes` holds if the foreign key is valid, and no second key of its column leads to other
+    // rows with homes. Otherwise a parent may be in a home that the children's table lacks. The
+    // children of such a parent stay.
     if (!reference.tiesHomes(context.schema())) {
       parents
           .values()
           .removeIf(parent -> !reference.child().homes().contains(HomeKeys.homeOf(parent)));
     }
+    // With this guard, the search finds all children in the homes that the parents have left, and
+    // the commit fails if another transaction has added one since.
     Guard guard = new ChildSearch(context, reference).begin(former);
     move(reference, references.leftBehind(former, reader(), guard), parents);
   }
 
   /**
    * Finds where the parents are now, by their referenced values. A trigger or cascade may have
-   * moved a parent again, or given its values to another row.
+   * moved a parent again, or given its values to another row. So this first reads each parent under
+   * its last known key, and then looks up by value those that were not there. The reads keep the
+   * found rows from being removed. A parent that is gone has no entry in the result.
    */
   private Map<List<Object>, @Nullable Object[]> presentParents(
       Reference reference, List<RowEdit> moves) {

@@ -50,10 +50,11 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
   }
 
   /**
-   * Whether a store can be compared under this scope. Its log must have the same number of
-   * removals, because only with a removal in its log does it have all versions of that region. And
-   * neither side may be leaving the cluster, because the next home can overwrite a departing
-   * region's rows at any time.
+   * Whether a store can be compared under this scope. Its log must have the same number of removed
+   * regions as the scope, because a store is sure to have all versions of a removed region only
+   * once its log has that removal. And neither the region of {@code origin} nor the store's own
+   * region may be leaving the cluster, because the next home can overwrite a departing region's
+   * rows at any time.
    */
   boolean isValidFor(PartitionMetadata metadata) {
     Departures departures = metadata.parts().departures();
@@ -63,8 +64,14 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
   }
 
   /**
-   * Whether the partition answers for a row. Usually the row's writer does. {@code owners} decides
-   * instead if the row has a home and its table was relocated, or if the writer was removed.
+   * Whether the partition answers for a row. The first of these cases decides:
+   * <ul>
+   * <li>The row has a home (no policy), and its table was relocated. {@code owners} decides,
+   * because the relocation may have taken the row from its writer.
+   * <li>The partition's region wrote the row, or the row is multi-master. The partition answers for
+   * it.
+   * <li>The writer was removed. {@code owners} decides, and names the row's home.
+   * </ul>
    */
   boolean contains(KeyedRow row, PartitionMetadata metadata) {
     Origin writer = row.row().version().stamp().origin();

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * For the preview of a failover, counts the writes that a partition of an heir has received, but
- * would revert, because they are later than the cut. The preview counts the writes that the heir
- * has not received elsewhere, in the failed region. Reads the disk.
+ * would revert, because they are later than the cut. This class does not count the writes that the
+ * heir has not received; the preview counts those in the failed region. Reads the disk.
  *
  * @param failed the region of the query's cut
  * @param limit the count stops when this expires, and is then incomplete
@@ -47,7 +47,10 @@ public record RevertedCounter(
         tally.commits(), completed, isComplete && applied() == query.applied());
   }
 
-  /** Adds the table's versions that the cut would revert. Returns whether all were counted. */
+  /**
+   * Adds the table's versions that the cut would revert. Returns whether all were counted. They
+   * were not if the time is over, the tally is full, or the history can't be read.
+   */
   private boolean add(TableSpec table, CommitTally tally) {
     LostVersions lost =
         new LostVersions(
@@ -81,9 +84,11 @@ public record RevertedCounter(
   }
 
   /**
-   * The sum of this partition's positions in the failed region's outboxes. The query has the sum
-   * beyond which the preview counts writes as unreceived. If the two differ, some writes may be
-   * counted both as reverted and as unreceived.
+   * The sum of this partition's positions in the failed region's outboxes, without those of
+   * partitions that have merged. The query has the same sum from the time when the preview surveyed
+   * this partition, and the preview counts all later changes as unreceived. If the two sums differ,
+   * such changes have arrived since, and some writes may be counted both as reverted and as
+   * unreceived.
    */
   private long applied() {
     return replica.metadata().parts().cursors().entrySet().stream()

@@ -54,7 +54,9 @@ public record IdleAnnouncer(
 
   /**
    * Confirms the leadership once for all partitions of a log, through the first of them, and then
-   * sends their notice.
+   * sends their notice. That partition can leave for another log meanwhile, and the confirmation
+   * may then be that of the other log. So it counts only if the partition is still in this log
+   * afterwards.
    */
   private void announce(GroupId log, List<PartitionReplica> sharing, HlcTimestamp until) {
     var _ =
@@ -92,8 +94,9 @@ public record IdleAnnouncer(
   }
 
   /**
-   * Whether the partition has begun, and its region is not departing. The rows of a departing
-   * region may already have a new home that writes them.
+   * Whether the partition has begun (it has its identity), and its region is not leaving the
+   * cluster. The rows of such a departing region may already have a new home that writes them, so
+   * this partition's last change says nothing about them.
    */
   private static boolean hasAllWrites(PartitionMetadata metadata) {
     return metadata.identity().isPresent() && !metadata.isDeparting();

@@ -124,14 +124,19 @@ public final class NoticeRelay {
           tree.children());
     }
     if (kind == Kind.POLL) {
-      // Drop what has arrived too late for the last round. A merged notice has the earliest `until`
-      // of its parts, so it would become old.
+      // Drop the last round's notice, and what has arrived too late for that round. A merged notice
+      // has the earliest `until` of its parts, so one old part would make this round's whole notice
+      // old.
       gathered = Optional.empty(); // A late notice would make the merged one old.
       node.announce();
       node.after(GATHER.plus(GATHER_PER_LEVEL.multipliedBy(tree.height())), () -> passUp(parent));
     }
   }
 
+  /**
+   * Ends the gathering of a round. {@code parent} is the node that has polled this one. The root
+   * has none, and instead publishes the region's notice and sends it to the other roots.
+   */
   private synchronized void passUp(Optional<NodeId> parent) {
     if (gathered.isPresent() && parent.isPresent()) {
       node.send(

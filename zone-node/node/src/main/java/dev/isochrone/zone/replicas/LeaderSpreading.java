@@ -74,6 +74,8 @@ final class LeaderSpreading {
     if (led.size() <= logsMax || now - sinceNanos < CALM.toNanos()) {
       return Optional.empty();
     }
+    // A log can go only to its planned leader, and only if that node is among the other members
+    // that answer. That also rules out the logs that the plan gives to this node.
     Optional<Transfer> next =
         led.entrySet().stream()
             .map(log -> new Transfer(log.getKey(), plan.getOrDefault(log.getKey(), self)))

@@ -73,9 +73,10 @@ final class OrphanRecovery {
     LOG.warn(
         "partition {} lacks the rows of its split; fetching its state from {}", orphan, leader);
     try (StateSource state = logs.fetch(orphan, leader)) {
-      // The log must be able to continue from the state. So an empty state, or one from before the
-      // log's purge, is discarded. A state that is ahead of this member's commit index is not used
-      // yet, but its pieces are kept for a retry.
+      // The log must be able to continue from the state: it must have all entries after the state's
+      // position. It is sure to have only those after `purgeableUpTo`. So an empty state, or one
+      // from before that position, is discarded. A state that is ahead of this member's commit
+      // index is not used yet, but its pieces are kept for a retry.
       if (state.position().equals(LogPosition.START)
           || logs.purgeableUpTo(log).isAfter(state.position())) {
         state.discard();

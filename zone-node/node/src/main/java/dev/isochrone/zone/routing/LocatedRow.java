@@ -44,13 +44,16 @@ public record LocatedRow(
 
   /**
    * Whether a region is allowed to hold the row but has no copy, because the table limits its
-   * copies.
+   * copies to other regions.
    */
   public boolean isNotCopiedTo(Region region) {
     return mayBeIn(region) && !directory.holds(table, home().region(), region);
   }
 
-  /** Whether a region may store the row, or pass it on. */
+  /**
+   * Whether the table's residency lets a region store the row, or pass it on. If each row must stay
+   * in the residency domain of its home, the region must be in that domain.
+   */
   public boolean mayBeIn(Region region) {
     return directory.mayHold(table, home().region(), region);
   }
@@ -60,7 +63,12 @@ public record LocatedRow(
     return directory.overrides().versions().current();
   }
 
-  /** Refuses writes and strong reads that a leader in the row's home may not serve. */
+  /**
+   * Refuses writes and strong reads that a leader in the row's home may not serve: the row may have
+   * moved away, or it has moved here and the writes of its former home have not all arrived. Also
+   * refuses while a load or staged commit of the table is about to be published, because other
+   * nodes may know its result already. Rows of multi-master tables always pass.
+   */
   public Optional<Refusal> checkOwned(PartitionReplica leader) {
     return isHomed()
         ? new Ownership(home().region(), directory, leader.metadata())
@@ -70,9 +78,21 @@ public record LocatedRow(
   }
 
   /**
-   * Refuses a write that a former home may have applied already. That is possible if the caller
-   * names no home, so that an earlier attempt may have been forwarded to the former home, and the
-   * caller's session is older than the move.
+   * Refuses a write that a former home may have applied already. A client's session lets a home
+   * recognize a repeated write, but only the home that has applied the write knows of it. Suppose
+   * that a node forwards a write to eu-west, which applies it, and the answer is lost. If the row
+   * then moves to us-east, the client's next attempt would be applied a second time there.
+   *
+   * <p>The write passes in four cases:
+   * <ul>
+   * <li>The caller has determined the home itself ({@code routedBy}), so no node has chosen another
+   * home for an earlier attempt.
+   * <li>The write has no session.
+   * <li>The row has no former home.
+   * <li>The session was opened after the move, even if its clock was ahead. The replica's {@code
+   * lastFreeze} stands for the time of the move, because it is after all writes that the replica
+   * has got from former homes.
+   * </ul>
    *
    * @param offsetMax how far the clock that dated the session can be ahead
    */
@@ -88,8 +108,10 @@ public record LocatedRow(
   }
 
   /**
-   * Refuses a caller that knows of a move that this node does not. Epochs below {@code
-   * HomeVersions.FIRST} come from no move, so they prove nothing.
+   * Refuses a caller that knows of a move that this node does not: the caller's home epoch is above
+   * this node's home version. Epochs below {@code HomeVersions.FIRST} come from no move. A row has
+   * such an epoch from the start, or when it names a removed region, even while the home version is
+   * 0. So they don't show that this node is behind.
    */
   public Optional<Refusal> checkNotBehind(RequestHeader header) {
     return header

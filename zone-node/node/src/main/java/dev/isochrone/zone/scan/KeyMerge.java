@@ -61,6 +61,11 @@ public final class KeyMerge<S, R> {
   /**
    * Takes rows that are ready. The position advances even if there are none. A row above the limit
    * of bytes comes alone.
+   *
+   * <p>The bound is the earliest key up to which an unfinished source was read; there is none if
+   * all sources have ended. If a limit ends the page, ready rows remain and no source becomes due.
+   * Otherwise all rows up to the bound are taken, and the sources that stand at the bound become
+   * due.
    */
   public List<R> take(int rowsMax, int bytesMax, ToIntFunction<R> size) {
     Optional<Bytes> bound = reached.values().stream().min(order);
@@ -83,6 +88,7 @@ public final class KeyMerge<S, R> {
         unread.add(source);
       }
     });
+    // A source that is due has no entry in `reached` until its next page is added.
     unread.forEach(reached::remove);
     return page;
   }

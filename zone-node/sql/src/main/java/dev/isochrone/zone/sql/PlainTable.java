@@ -58,7 +58,15 @@ sealed class PlainTable extends NodeTable {
     super(owner, table);
   }
 
-  /** The read level for a guard; empty for the table's default. */
+  /**
+   * The read level for a guard; empty for the table's default. A read of a closed table must see
+   * the present, so it uses the transaction's level.
+   *
+   * <p>Throws in a serializable transaction ({@code isValidated}), whose commit must check that
+   * nothing it has read has changed, and can't check that for this table. Two kinds of such
+   * transactions may read all the same: one of a single statement, and the read-only one of {@code
+   * pg_dump}, which then reads this table outside its snapshot.
+   */
   Optional<ReadLevel> levelFor(Guard guard) {
     Options options = owner.options();
     if (options.isValidated() && !options.isDump() && !options.isSingleStatement()) {
@@ -67,6 +75,11 @@ sealed class PlainTable extends NodeTable {
     return guard == Guard.CLOSED ? Optional.of(level()) : Optional.empty();
   }
 
+  /**
+   * Throws unless the transaction is strong, has a single statement, and has written no rows of
+   * transactional tables. The commit sends the rows of this table in a plain write, which would not
+   * be atomic with such rows.
+   */
   private void requireWritable() {
     owner.requireStrong();
     if (!owner.options().isSingleStatement()) {

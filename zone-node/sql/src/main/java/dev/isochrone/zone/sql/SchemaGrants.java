@@ -48,10 +48,13 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
     change.created().forEach(table -> needs.add(onNew("Tables/CreateTable", table)));
     for (TableSpec table : change.changed()) {
       Optional<TableSpec> before = change.before(table);
+      // Grants go by names, so `old` is the table under its name before the change. The directory
+      // keeps a dropped table under a hidden name, and `undropped` gives it its former one.
       TableSpec old =
           before.or(() -> grants.context().directory().table(table.id())).orElse(table).undropped();
       String call = before.isPresent() ? "Tables/SetAttributes" : "Tables/UndropTable";
       needs.add(need(call, old, grants.whole(old)));
+      // A rename also needs the permission to create a table with the new name.
       if (!table.visibleName().equals(old.visibleName())) {
         needs.add(onNew("Tables/CreateTable", table));
       }
@@ -101,7 +104,12 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
     return new Need(call, Demand.toChange(Action.SCHEMA, "sql", part).on(target));
   }
 
-  /** Runs a change if the caller may make it, once the audit log has it on the disk. */
+  /**
+   * Runs a change if the caller may make it, once the audit log has it on the disk. A second record
+   * then has the result, which is {@code OUTCOME_UNKNOWN} unless the change has succeeded or was
+   * refused with a code. The method waits at most half a second for that record, and does not fail
+   * without it.
+   */
   void audited(List<Need> needs, Waiter waiter, Runnable change) {
     locks.checkHeld();
     admit(needs);

@@ -56,7 +56,11 @@ final class StatementUndo {
     return lockMark;
   }
 
-  /** Notes the result of an attempt's request to lock these keys. */
+  /**
+   * Notes the result of an attempt's request to lock these keys. A key counts as locked by this
+   * attempt if it has a row, or if an earlier attempt has kept its lock. Any other key is in
+   * neither collection, so {@code undo} frees it.
+   */
   void onLocked(List<PlacedKey> keys, Outcome<LockedRows> outcome) {
     if (outcome instanceof Outcome.Refused<?> refused) {
       hasLostLock |= Refusals.is(Refusals.CHANGED, refused.refusal());
@@ -78,7 +82,13 @@ final class StatementUndo {
     kept.clear();
   }
 
-  /** Undoes the present attempt. Returns false if the transaction can't commit any more. */
+  /**
+   * Undoes the present attempt. Returns false if the transaction can't commit any more: it has lost
+   * a lock, or the rollback to the savepoint is refused.
+   *
+   * <p>Otherwise it drops the dependencies on the tables that only this statement has added, and
+   * frees all locks of the statement except those on the rows in {@code kept}.
+   */
   boolean undo() {
     if (hasLostLock || transaction.rollBackTo(SAVEPOINT).isPresent()) {
       return false;
@@ -90,7 +100,10 @@ final class StatementUndo {
     return true;
   }
 
-  /** Ends the statement, and frees the rows that only its failed attempts have locked. */
+  /**
+   * Ends the statement, and frees the rows that only its failed attempts have locked. It frees
+   * nothing if the release of the savepoint is refused, as it is once the transaction has ended.
+   */
   void end() {
     if (transaction.release(SAVEPOINT).isEmpty() && !kept.isEmpty()) {
       unlock(kept::contains);

@@ -92,8 +92,13 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
 
   /**
    * Lists the slots whose replicas here have all writes of the given origins, up to their freezes
-   * of a home version. It first waits briefly for the replicas that this node leads. It does not
-   * wait for followers, because they hear of a commit only with the next entry.
+   * of a home version. A replica also needs the outcomes of the transactions that were prepared by
+   * then: the origin's resolved timestamp must have reached each freeze. For this node's own
+   * region, only the replica's own partition counts.
+   *
+   * <p>It first waits briefly for the replicas that this node leads. It does not wait for
+   * followers, because they hear of a commit only with the next entry. With a single origin, no
+   * other region waits for the timestamps that are closed here.
    */
   private CompletableFuture<Outcome<FindFrozenAnswer>> findFrozen(FindFrozenRequest request)
       throws RefusedException {

@@ -25,7 +25,10 @@ import java.util.Optional;
  * @param first the slot at which the range begins
  */
 record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
-  /** The partition that has the range. Refused if homes or slots have moved since the scan. */
+  /**
+   * The partition that has the range. Refused if rows of the table may have got other homes since
+   * the scan, if the region is gone, or if the range no longer lies within one partition.
+   */
   OriginPartition partition(Routes routes) throws RefusedException {
     Call.Range range = read.range();
     Optional<ScanSegment> segment = firstSegment(routes);
@@ -41,6 +44,11 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
     return routes.directory().origin(region).map(entry -> firstSegment(entry.layout()));
   }
 
+  /**
+   * A range by slot ends where the partition's slots do. A range by tuple has the same keys in
+   * every partition, so its segment keeps them all. Only {@code next} then shows whether the range
+   * goes on: it is the first slot after this partition's, if that is among the range's slots.
+   */
   private ScanSegment firstSegment(Layout layout) {
     StoredKeyRange keys = read.range().keys();
     if (!keys.isByTuple()) {
@@ -51,13 +59,19 @@ record ScannedRange(Origin region, Slot first, Call.RangeRead read) {
         all.partition(), keys, all.next().filter(read.range().slots()::contains));
   }
 
-  /** Whether this segment is the whole range. */
+  /**
+   * Whether this segment is the whole range: a range by tuple has no further slots, and a range by
+   * slot has no keys beyond the segment.
+   */
   private boolean isWithin(ScanSegment segment) {
     StoredKeyRange keys = read.range().keys();
     return keys.isByTuple() ? segment.next().isEmpty() : segment.keys().equals(keys);
   }
 
-  /** Whether a split has spread the range over several partitions. */
+  /**
+   * Whether a split has spread the range over several partitions. This has nothing to do with the
+   * cut of a failover.
+   */
   boolean isCut(Routes routes) {
     return firstSegment(routes).filter(segment -> !isWithin(segment)).isPresent();
   }

@@ -32,7 +32,12 @@ import java.util.Optional;
  * the transaction has a conflict.
  */
 record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
-  /** Replaces each such range in this list by its parts. */
+  /**
+   * Replaces each range in this list that a split has spread over several partitions by its parts.
+   * {@code isCut} tests for such a range; it has nothing to do with the cut of a failover. The
+   * first part takes the range's place and the others are appended, so the indexes of the remaining
+   * ranges stay valid.
+   */
   Step<?> divide(List<ScannedRange> ranges) {
     Routes routes = calls.routes();
     Step<?> previous = Step.OK;
@@ -61,6 +66,7 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
         });
   }
 
+  /** Reads a range to its end, one page after another, and adds each page to {@code parts}. */
   private Step<Step.Ok> read(ScannedRange range, List<ScannedRange> parts) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> readPage(range, parts))
@@ -90,6 +96,8 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
       return Step.done(
           List.of(range.part(slots.first(), next - 1), range.part(next, slots.last())));
     }
+    // The scan asks for the present rows: with this moment, the leader confirms that it leads, and
+    // reads as of its log's last write.
     Call scan =
         new Call.Scan(
             new Call.Range(segment.keys(), routes.homes(), slots),
@@ -103,8 +111,10 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
           StoredKeyRange covered = page.covered(segment.keys(), ScanDirection.ASCENDING);
           StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
           parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
-          // The rest begins in the slot of the last row if the page was full, and else in the next
-          // partition. A range by tuple keeps its slots.
+          // The rest begins in the slot of the last row if the page was full (`cutAfter` is then
+          // that row's key), and else in the first slot of the next partition. A range by tuple
+          // keeps its slots. There is no rest if the page was not full and no partition follows, or
+          // if no keys remain.
           return page
               .cutAfter()
               .flatMap(last -> rest.isByTuple() ? Optional.of(range.first()) : last.slot())

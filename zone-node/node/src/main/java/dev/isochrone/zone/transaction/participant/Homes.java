@@ -44,7 +44,11 @@ public record Homes(LocalNode self, Gateway gateway) {
     return row;
   }
 
-  /** Refuses a row unless the replica has all its versions up to the time that it has closed. */
+  /**
+   * Refuses a row unless the replica has all its versions up to the time that it has closed. For
+   * that, this region must be the row's home, the replica must not be copying the row in a split or
+   * merge, and {@code checkHome} must pass.
+   */
   Optional<Refusal> check(LocatedRow row, PartitionReplica replica) {
     return row.home().region().equals(gateway.localRegion())
         ? OwnSlots.checkCopied(replica, row.place().key()).or(() -> checkHome(row, replica))
@@ -62,14 +66,19 @@ public record Homes(LocalNode self, Gateway gateway) {
    */
   public void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
     for (Mutation mutation : mutations) {
+      // A commit checks that no stored lock excludes it. Such a lock is a row of a hidden table,
+      // with a key like that of a chunk. If that table is gone, the caller must route its commit
+      // again.
       if (mutation.isCheck()
           && mutation.key().isChunk()
           && gateway.directory().table(mutation.key().tableId()).isEmpty()) {
         throw Refusals.OTHER_DIRECTORY.asException(); // Stored locks have ended with their table.
       }
       LocatedRow row = admit(mutation.key(), leader);
-      // Refuse a mutation that a newer directory has routed: it would pass the freeze of a load
-      // that this node does not know yet.
+      // Refuse a mutation that was routed to another home epoch than the row has here. Also refuse
+      // one that a newer directory has routed. That directory may have a load which has closed the
+      // table. This node would not see that the table is closed, and the load's freeze would not
+      // stop the write either, because a freeze refuses only writes of older directories.
       if (row.home().epoch() != mutation.routedBy().homeEpoch()
           || row.homeVersion() < mutation.routedBy().homeVersion()) {
         throw Refusals.OTHER_DIRECTORY.asException();
@@ -106,6 +115,18 @@ public record Homes(LocalNode self, Gateway gateway) {
     return routes;
   }
 
+  /**
+   * Refuses a row of this home in these cases:
+   * <ul>
+   * <li>The table is dropped, according to the directory or to the partition's log.
+   * <li>This region is leaving the cluster.
+   * <li>A removal of a region or a relocation has brought rows here, and the log has not reached
+   * the same stage as the directory ({@code mayLackRows}).
+   * <li>The log may have lost writes, as after a start on older disks ({@code checkServing}).
+   * <li>The leader may lack earlier versions of the row, or a failover may have taken the row from
+   * this region ({@code checkAtHome}).
+   * </ul>
+   */
   private Optional<Refusal> checkHome(LocatedRow row, PartitionReplica leader) {
     if (row.table().dropped().isPresent()) {
       return Optional.of(Refusals.TABLE_GONE); // Its successor may have other rows by now.

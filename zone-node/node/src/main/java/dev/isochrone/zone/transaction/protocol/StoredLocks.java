@@ -36,7 +36,11 @@ public final class StoredLocks {
 
   private StoredLocks() {}
 
-  /** The key of a row's lock. Empty if the row's own key leaves no room for it. */
+  /**
+   * The key of a row's lock. Empty if the row's own key leaves no room for one more component: the
+   * row is itself a chunk, or the key has the maximum number of columns, or it would get too long.
+   * The transaction then closes the whole table instead of locking the row.
+   */
   public static Optional<Key> keyOf(TableSpec table, StoredKey row, RowLockMode mode)
       throws RefusedException {
     if (row.isChunk()
@@ -52,7 +56,12 @@ public final class StoredLocks {
     return Optional.of(new Key(parts));
   }
 
-  /** The locks for which a request for a row would have to wait, whether they exist or not. */
+  /**
+   * The stored locks that exclude a request to lock a row in the {@code wanted} mode: one row of
+   * the patch's hidden table for each stored mode that the request would have to wait for. It reads
+   * nothing, so the caller must check whether these rows exist. Empty if the table has no stored
+   * locks.
+   */
   public static List<LocatedRow> excluding(Routes routes, StoredKey row, RowLockMode wanted)
       throws RefusedException {
     TableSpec table = routes.table(row.tableId());

@@ -42,7 +42,11 @@ public final class DepartureRelay {
   }
 
   /**
-   * Proposes the next rows for the outbox.
+   * Proposes the next rows for the outbox, if a relay is under way and this replica leads. {@code
+   * relayed} is the key up to which the relay has come, and {@code trimmed} tells the pass how far
+   * the peers have the outbox. The command carries the number of sealed regions, which identifies
+   * the relay: each further seal begins a new relay, in which a late command of the old one has no
+   * effect.
    *
    * @return completes when they are in the outbox or were refused; call this method again then.
    * Empty if there is nothing to do now, for example because the peers must catch up first
@@ -73,9 +77,12 @@ public final class DepartureRelay {
   }
 
   /**
-   * Whether a row may have something to relay. Every multi-master row, and every row with conflict
-   * records, counts as such. The replicas look at its siblings and records when they apply the
-   * relay's command.
+   * Whether a row may have something to relay. Rows of unknown or dropped tables have nothing. Any
+   * other row has if a departed region wrote its version, later than the time up to which all
+   * regions have the versions of departed regions ({@code needsRelay}).
+   *
+   * <p>Every multi-master row (its rule has a policy), and every row with conflict records, counts
+   * too. The replicas look at its siblings and records when they apply the relay's command.
    */
   private boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
     ActiveRule rule = metadata.parts().rules().get(row.key().tableId());

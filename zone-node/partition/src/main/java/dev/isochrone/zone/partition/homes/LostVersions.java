@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists the versions that a cut takes back from one table of a replica: by ascending key, and those
  * of a row newest first. Blocks on the disk; not thread-safe.
+ *
+ * <p>A version is <b>lost</b> if the failed region wrote it after the cut's time. For each row, the
+ * list begins with the newest version from before the failover, and ends before the first version
+ * that is not lost. That version is the <b>kept</b> one.
  */
 public final class LostVersions {
   /**
@@ -82,8 +86,13 @@ public final class LostVersions {
   }
 
   /**
-   * The version that the row returns to; empty if it had none. It is later than the cut if the row
-   * has moved to the failed region since.
+   * The version that the row returns to: its newest one from before the failover that is not lost;
+   * empty if it had none. It can be later than the cut's time. That happens if another region wrote
+   * it after that time, and the row then moved to the failed region.
+   *
+   * <p>History has all versions only from its floor on. If the floor has passed the cut's time, the
+   * kept version may have been dropped during the search, and the row would wrongly seem to have
+   * had none. So the method checks the floor afterwards, and refuses in that case.
    */
   public Optional<StoredRow> kept(StoredKey key) throws RefusedException {
     Versions versions = new Versions(key);
@@ -120,7 +129,9 @@ public final class LostVersions {
     private final StoredKey key;
     private final Deque<StoredRow> page = new ArrayDeque<>();
     /**
-     * The next page is below this version; at first, below all versions of the failover's epoch.
+     * The next page is below this version. Versions are ordered by home epoch first, and {@code
+     * cut.since()} is the home version of the failover. So the first bound leaves out all that the
+     * row's heir has written, including its undoing of lost versions.
      */
     private Version before = new Version(cut.since(), new Stamp(HlcTimestamp.MIN, failed));
 

@@ -60,9 +60,14 @@ public record LateChanges(int homeVersion, List<Candidate> candidates) {
    * Refuses the batch if the leader's directory and the log's last freeze don't agree on a
    * failover.
    *
-   * <p>A directory that is older than a freeze with failovers can have missed late changes. And a
-   * batch with candidates must wait for the freeze of its home version, because until then other
-   * leaders may apply later changes of the same rows as ordinary ones.
+   * <p>A batch without candidates is refused only if the directory is older than the freeze, and
+   * the freeze marks a region as failed over. That directory may not know of the failover, so the
+   * leader can have missed late changes.
+   *
+   * <p>A batch with candidates needs a freeze of exactly its home version. If the freeze is newer,
+   * the candidates come from an outdated directory. If it is older, the batch must wait for its
+   * freeze. Until then the first rule does not stop another leader with an older directory, which
+   * could apply later changes of the same rows as ordinary ones.
    */
   Optional<Refusal> check(Freeze frozen) {
     boolean isValid =

@@ -58,8 +58,12 @@ record StoreDifference(KvSnapshot giver, List<SlotRange> slots) {
   }
 
   /**
-   * Compares the next entries of both stores after a position. The two reads can end at different
-   * keys, so only the changes before the earlier end count.
+   * Compares the next entries of both stores after a position. An entry that only the taker has, or
+   * that differs, is deleted; one that only the giver has, or that differs, is put. The deletions
+   * come first, so a key with both ends up with the giver's value.
+   *
+   * <p>The two reads can end at different keys. Beyond the earlier end, an entry would seem to be
+   * missing in one store only because it was not read. So only the changes before that end count.
    */
   Part compare(KvSnapshot taker, Bytes after) {
     SlotEntries.Part wanted =

@@ -112,13 +112,15 @@ public final class PartitionState {
     }
     // From here on, dispatcher.before() is the metadata after this entry: before the next one.
     List<ApplyResult> results = dispatcher.apply(position, entry);
-    // The entry has given slots away, or has taken some.
+    // `split().since()` is the time of the last split or merge. If it has changed, the entry has
+    // given slots away, or has taken some.
     if (!dispatcher.before().parts().split().since().equals(metadata.parts().split().since())) {
       var _ = store.flush(); // The other partition gets its rows from the disk.
     }
     arrivals.onEntry(
         metadata.parts(), dispatcher.before().parts(), dispatcher.before().time().closed());
-    // After the store: readers that see an announced change must find it there.
+    // Publish the metadata only now that the store has the entry's changes. Another thread that
+    // learns of a change from the metadata must find that change in the store.
     metadata = dispatcher.before();
     return results;
   }

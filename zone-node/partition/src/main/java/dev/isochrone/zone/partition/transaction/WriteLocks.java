@@ -53,6 +53,10 @@ final class WriteLocks {
   /** By their last keys. Their ranges don't overlap. */
   private final NavigableMap<Bytes, Block> blocks = new ConcurrentSkipListMap<>();
 
+  /**
+   * The lock on a key; null if there is none. Only the first block that ends at or above the key
+   * can have it. A key within that block's range can still be a single lock of another prepare.
+   */
   @Nullable Lock find(StoredKey key) {
     Map.Entry<Bytes, Block> next = blocks.ceilingEntry(key.bytes());
     Mutation write = next == null ? null : next.getValue().ceiling(key.bytes());
@@ -66,6 +70,8 @@ final class WriteLocks {
    * repeatedly.
    */
   Stream<Prepared> holders(Bytes from, Bytes to) {
+    // The blocks are those that end at or above `from` and begin before `to`. Such a block can
+    // still skip the whole range, so its first write at or above `from` must be before `to`.
     return Stream.concat(
         singles.subMap(from, to).values().stream().map(Lock::prepared),
         blocks.tailMap(from).values().stream()
@@ -87,6 +93,10 @@ final class WriteLocks {
     }
   }
 
+  /**
+   * Whether the block's range overlaps that of no other block. It suffices to look at the first
+   * block that ends at or above this one's first key.
+   */
   private boolean isApart(Block block) {
     Map.Entry<Bytes, Block> next = blocks.ceilingEntry(block.first().bytes());
     return next == null || block.last().compareTo(next.getValue().first()) < 0;
@@ -94,7 +104,9 @@ final class WriteLocks {
 
   void remove(Prepared prepared) {
     List<Mutation> writes = writesOf(prepared);
-    // No two prepares write the same key, so only this one's block can end with its last key.
+    // A large prepare has single locks if `add` could not make a block of it, and then no block is
+    // found here. No two prepares write the same key, so only this one's block can end with its
+    // last key.
     if (writes.size() < BLOCK_WRITES_MIN
         || blocks.remove(new Block(prepared, writes).last().bytes()) == null) {
       writes.forEach(write -> singles.remove(write.key().bytes()));

@@ -97,6 +97,10 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
         isFound -> SignalBackendAnswer.newBuilder().setIsFound(isFound).build());
   }
 
+  /**
+   * Lists the sessions in a database, or the session with a pid. If the request names neither, it
+   * lists only the backends that hold or await a lock.
+   */
   private CompletableFuture<Outcome<List<Backend>>> onList(ListBackendsRequest request) {
     if (request.hasDatabase()) {
       return done(own.activity().describeIn(request.getDatabase(), own.node().name()));
@@ -120,6 +124,10 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
         own.activity().signal(request.getPid(), Instant.ofEpochMilli(request.getStart()), signal));
   }
 
+  /**
+   * A client for one node. Despite its name, {@code ControllerClient} works with any server's
+   * address. With a single address, both {@code callAny} and {@code callLeader} call that node.
+   */
   private ControllerClient clientOf(NodeEntry node) {
     return new ControllerClient(channels, List.of(Address.of(node.internal())), CALL_MAX);
   }

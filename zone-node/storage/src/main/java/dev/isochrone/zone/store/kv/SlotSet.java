@@ -57,7 +57,11 @@ public final class SlotSet {
     return slots.get(slotOf(key, kindAt));
   }
 
-  /** The first key after this one at which {@link #contains} may change. */
+  /**
+   * The first key after this one at which {@link #contains} may change. That is the start of the
+   * next slot whose membership differs. If the table has no such slot, it is a bound above all keys
+   * of the table: its id, followed by 0xff in place of a kind.
+   */
   public Bytes nextEdge(Bytes key, int kindAt) {
     int slot = slotOf(key, kindAt);
     int next = slots.get(slot) ? slots.nextClearBit(slot) : slots.nextSetBit(slot);
@@ -71,6 +75,10 @@ public final class SlotSet {
     return startOf(slots.previousClearBit(slotOf(key, kindAt)) + 1, key, kindAt);
   }
 
+  /**
+   * The lower bound of a slot's keys in the table of {@code key}. For {@code NO_SLOT}, the bound
+   * lies after all keys with a slot, and so before the rows without one.
+   */
   private static Bytes startOf(int slot, Bytes key, int kindAt) {
     return new ByteWriter().raw(key.slice(0, kindAt)).u8(KIND_WITH_SLOT).u16(slot).toBytes();
   }

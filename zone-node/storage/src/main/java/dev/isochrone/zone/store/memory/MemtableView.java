@@ -75,7 +75,10 @@ public record MemtableView(
         new Memtable(metadata.outbox().last()), List.of(), activeNumber + 1, installCount, false);
   }
 
-  /** Whether it has the memtable with this number, and so all later ones. */
+  /**
+   * Whether this view has the memtable with this number, and so all later ones. The number must not
+   * be above {@code activeNumber}.
+   */
   boolean has(long number) {
     return number >= activeNumber - frozen.size();
   }
@@ -111,7 +114,10 @@ public record MemtableView(
     return Optional.ofNullable(record);
   }
 
-  /** The last outbox sequence before these memtables. */
+  /**
+   * The sequence number of the last change that was added to the outbox before these memtables. All
+   * their changes have higher numbers.
+   */
   long outboxBase() {
     return (frozen.isEmpty() ? active : frozen.get(0)).outboxBase();
   }

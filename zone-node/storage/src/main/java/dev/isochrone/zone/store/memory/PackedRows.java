@@ -82,8 +82,9 @@ final class PackedRows {
 
   /**
    * The first version in the row's chain that an open or upcoming snapshot can still read; {@code
-   * NONE} if there is no snapshot. The version that is being replaced is not needed if the same log
-   * entry wrote it, or if it is newer than all snapshots.
+   * NONE} if there is no snapshot. Snapshots read as of log entries up to {@code entry.keptUpTo()}.
+   * The version that is being replaced is not needed if the same log entry wrote it, or if it is
+   * newer than all snapshots. The chain then continues with the version before it.
    */
   private long retained(long newest, SnapshotTracker.Entry entry) {
     if (entry.keptUpTo() == SnapshotTracker.NONE) {
@@ -136,6 +137,8 @@ final class PackedRows {
   RowUpdate update(long row) {
     long newest = arena.getLong(row + NEWEST);
     int length = arena.getInt(newest + RECORD_LENGTH);
+    // The time follows the epoch. A real time is never negative, so its inverted bits are never
+    // zero, as they are if the row had no version before the memtable.
     boolean hasBefore =
         arena.getLong(row + BEFORE + Integer.BYTES) != 0; // An inverted time is negative.
     return new RowUpdate(
