@@ -60,8 +60,16 @@ public final class ReferenceReader {
   }
 
   /**
-   * Throws if any child refers to one of these parents of a global table. Each parent is given by
-   * its values in the referenced columns.
+   * Throws if a child in this residency domain refers to one of these removed parents.
+   *
+   * <p>A transaction may remove rows of a global table whose children are in several residency
+   * domains. It can't read the children in other domains, so each domain runs this check as a task
+   * ({@code ForeignKeys.checkOtherDomains}). The task carries only the referenced values of the
+   * parents, and not their homes. That is enough, because a global parent gives no homes.
+   *
+   * <p>The error always names the first parent, even if the child refers to another one.
+   *
+   * @param keys the values of each parent in the referenced columns
    */
   public void checkUnreferenced(
       List<List<Object>> keys, TableReader reader, Environment environment) {
@@ -125,8 +133,16 @@ public final class ReferenceReader {
   }
 
   /**
-   * Of the parents that the transaction has removed, those whose referenced values no row has now.
-   * If a row in another home has the values, the listener gets the former parent and that row.
+   * Returns the removed parents whose referenced values no row has now.
+   *
+   * <p>Suppose that a transaction deletes customer 7 in eu-west, and inserts a new customer 7 in
+   * us-east. The customer is not gone, but its orders are still in eu-west and must move. The
+   * listener then gets the former customer in place of a stray child, because that row names the
+   * home in which the orders were left. Its second argument is the new customer.
+   *
+   * <p>{@link #confine} is made for lookups of children, but is safe for this lookup of parents
+   * too. The transaction has noted both the home in which it removed the parent and the home in
+   * which it added the new one ({@code RowHomes.noteParents}), so the lookup includes both.
    */
   List<@Nullable Object[]> gone(
       List<@Nullable Object[]> parents, TableReader reader, Guard guard, StrayListener listener) {
@@ -176,11 +192,19 @@ public final class ReferenceReader {
   }
 
   /**
-   * Limits a lookup to the homes of these parents, and to those where the transaction may have
-   * strays. It does so only if all committed children are certainly in their parents' homes: this
-   * foreign key gives homes, and the children's table is <b>tied</b>, which means that its {@code
-   * home_of} key is valid. While that key is not valid, a child can be in any home, so the lookup
-   * stays as it is.
+   * Limits a lookup to the homes that can have children of these parents, if those homes are known.
+   *
+   * <p>Suppose that {@code orders} takes its homes from {@code customers}: its {@code home_of}
+   * column has a foreign key to that table. The orders of a customer in eu-west are then in
+   * eu-west, and the lookup need not ask other homes. But the running transaction may have moved
+   * the customer, and not yet its orders. So {@code search.around} adds the homes in which the
+   * transaction may have separated children from these parents.
+   *
+   * <p>This works only if this foreign key gives homes, and the children's table is <b>tied</b>,
+   * which means that each committed child is in its parent's home. A table is tied if its foreign
+   * keys that give homes all lead to the same columns of one table, and one of these keys is
+   * <b>valid</b>. A key that was added as {@code NOT VALID} is not valid until the existing rows
+   * have been checked. In all other cases a child can be in any home, so the lookup stays as it is.
    */
   private Lookup confine(Lookup lookup, List<@Nullable Object[]> parents, TableReader reader) {
     HomeSearch search = reader.homesOf(reference.child());
@@ -264,6 +288,9 @@ public final class ReferenceReader {
     Table child = reference.child();
     Optional<Index> index = childIndex();
     if (index.isEmpty() && hasHomeColumn()) {
+      // These "homes" are values of the home column, such as tenant ids, and the scan reads the key
+      // ranges that begin with them. It skips confine, which chooses among the homes of a locality,
+      // because this table has no locality.
       List<Object> homes =
           prefixes(parents, List.of(child.homeColumn().orElseThrow()), childColumns, parentColumns)
               .stream()
@@ -271,6 +298,8 @@ public final class ReferenceReader {
               .toList();
       return reader.scan(child, TableReader.valueRanges(child, homes), guard);
     }
+    // Without an index, the lookup has one empty prefix. Every row matches that prefix, so the
+    // lookup is a full scan of the table, or of the homes to which confine limits it.
     Lookup lookup =
         index
             .map(found ->
@@ -280,8 +309,13 @@ public final class ReferenceReader {
   }
 
   /**
-   * Whether the children's table has no locality, and the foreign key includes the column that
-   * decides their home. A parent's values then name the home of its children.
+   * Whether a parent's values tell where its children are, although their table has no locality.
+   *
+   * <p>Tables get homes in two ways. With a locality, as with {@code home_of}, each stored key
+   * begins with the name of a home. Without a locality, the table's home rule can derive the home
+   * from the first column of the primary key, such as a tenant id ({@link Table#homeColumn}). If
+   * the foreign key includes that column and can search it, the children of a parent all have keys
+   * that begin with the parent's tenant id.
    */
   public boolean hasHomeColumn() {
     return reference.child().locality().isEmpty()
@@ -313,12 +347,18 @@ public final class ReferenceReader {
   }
 
   /**
-   * The distinct values to look up in an index, taken from rows at the other end of the foreign
-   * key.
+   * Returns the distinct values to look up in an index, taken from rows at the other end of the
+   * foreign key.
    *
-   * @param indexed the columns of the index that the lookup uses
-   * @param ofIndex the foreign key's columns in the index's table
-   * @param ofRows the matching columns in the table of {@code rows}
+   * <p>Suppose that {@code orders (shop, buyer)} refers to {@code customers (store, id)}, and we
+   * look for the orders of some customers in an index on {@code (buyer, shop)}. Then {@code
+   * indexed} is {@code (buyer, shop)}, {@code ofIndex} is {@code (shop, buyer)}, and {@code ofRows}
+   * is {@code (store, id)}. Each customer gives the prefix {@code (id, store)}. All three lists
+   * hold the positions of columns in their tables.
+   *
+   * @param indexed the columns that the lookup uses, in the order of the index
+   * @param ofIndex the foreign key's columns in the index's table, in the order of the foreign key
+   * @param ofRows the matching columns in the table of {@code rows}, in the same order
    */
   private static List<List<Object>> prefixes(
       List<@Nullable Object[]> rows,
