@@ -42,6 +42,7 @@ class DocumentsRunTest {
   private static final List<String> ORDER =
       List.of(
           "README.md",
+          "docs/key-value/java.md",
           "docs/tutorials/shop.md",
           "docs/reference/cli.md",
           "docs/developing/conflicts.md",

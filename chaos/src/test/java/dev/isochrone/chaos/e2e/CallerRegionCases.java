@@ -73,12 +73,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests keys without a region: every node fills in the caller's region. Also typed tables, and the
- * Java of the READMEs.
+ * Java of the manual.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CallerRegionCases {
@@ -232,12 +230,11 @@ abstract class CallerRegionCases {
     return out.toString();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/key-value/java.md"})
-  void javaOfReadme_runs(String page, @TempDir Path classes) throws Exception {
+  @Test
+  void javaOfManual_runs(@TempDir Path classes) throws Exception {
     String endpoint = cluster.nodes(EU_WEST).get(0).client().address();
 
-    JavaSnippets.run(page, classes, cluster.client(EU_WEST), endpoint);
+    JavaSnippets.run("docs/key-value/java.md", classes, cluster.client(EU_WEST), endpoint);
   }
 
   private record User(String region, long id, String name) {}
