@@ -894,7 +894,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the tests that measure for docs/measurements/performance.md. -->
+      <!-- Only the tests that time a very large directory and console. -->
       <id>measure</id>
       <properties>
         <tests.excluded>!measure</tests.excluded>
@@ -969,7 +969,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs benchmarks; a build without it compiles them (docs/measurements/performance.md). -->
+      <!-- Runs benchmarks; a build without it compiles them. -->
       <id>jmh</id>
       <build>
         <plugins>
