@@ -65,7 +65,7 @@ def main() -> None:
     arguments = parse_arguments()
     directory = arguments.dir.resolve()
     release = (arguments.release or build.find_release()).resolve()
-    require((release / "runtime").is_dir(), f"{release} is no release: it has no Java runtime")
+    require((release / "server.aot").exists(), f"{release} is no release, or its build has not finished")
     is_ours = not directory.exists() or (directory / "measure.lock").exists() or not any(directory.iterdir())
     require(is_ours, f"{directory} has other files; choose a new directory")
     directory.mkdir(parents=True, exist_ok=True)
@@ -75,6 +75,7 @@ def main() -> None:
         except BlockingIOError:
             raise Failure(f"another measurement runs in {directory}") from None
         description = claim(directory, release / "isochrone", arguments.commit, arguments.trial)
+        print(f"Measuring {description['version']} of commit {description['commit']}. Ahead-of-time caches: {description['aot']}")
         failed = [name for name in arguments.parts or PARTS if not measure(name, directory, release / "isochrone", arguments.trial)]
     require(not failed, f"these parts failed: {', '.join(failed)}. The same command repeats them")
 

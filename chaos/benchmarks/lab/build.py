@@ -9,6 +9,7 @@ from pathlib import Path
 from lab.workspace import BENCHMARKS, Workspace, require
 
 PRODUCT = ":(top,glob)**/src/main/**"
+EMPTY_CACHE = "**empty for servers in this build**, so the servers start and warm up more slowly than those of a complete release"
 
 
 def find_release() -> Path:
@@ -43,6 +44,7 @@ def describe(work: Workspace) -> dict[str, str]:
         "version": work.run(work.launcher, "--version").splitlines()[0],
         "digest": digest.hexdigest()[:12],
         "java": work.run(release / "runtime/bin/java", "--version").split()[1],
+        "aot": "complete" if (release / "server.aot").stat().st_size else EMPTY_CACHE,
         "postgres": work.run(work.install("postgres"), "--version").split()[2],
         "machine": f"{os.process_cpu_count()} cores of {processor[1] if processor else platform.machine()}, {memory_gib:.0f} GiB of memory",
         "system": f"Linux {'.'.join(platform.release().split('.')[:2])}, {work.run('findmnt', '-no', 'FSTYPE', '-T', '.').split()[-1]}",

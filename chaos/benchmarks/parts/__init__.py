@@ -18,14 +18,15 @@ your own machines.
 | measured | with |
 |---|---|
 | build | {version} of commit `{commit}`, on its own Java {java} |
+| ahead-of-time caches of the JVM | {aot} |
 | machine | {machine}; {system} |
 | date | {date} |
 | command | `chaos/benchmarks/measure.py DIR` |
 
 ## Method
 
-- **Each figure is the median of three runs, with their range in parentheses.** A ratio is Isochrone's figure divided by its peer's in
-  the same run. Within a run, the systems take turns, and the waiting system keeps running.
+- **Each figure is the median of three runs, with their range in parentheses.** A ratio divides Isochrone's figure by its peer's within
+  each run, so the median ratio can differ from the ratio of the medians. The systems take turns, and the waiting system keeps running.
 - **The three runs of a section share their servers, their rows and the warm-up**, unless the section says otherwise. So the range shows
   the noise within some minutes. Another start or another machine can differ by more.
 - **All servers and clients share the machine's cores and its disk.** So a rate mostly shows how much processor time a request costs. It

@@ -12,6 +12,7 @@ SECTION = """
 ## Starting a database for development
 
 Each run starts `isochrone dev` in a new directory, and then twice more. An earlier start has read the files of the release.
+These times depend most on the release's ahead-of-time caches, whose state is at the top of this page.
 
 | seconds until | it prints its URL | psql has created, written and read a table |
 |---|---|---|
