@@ -72,9 +72,9 @@ public final class AnswerWire {
    * Converts the result of a read.
    *
    * @param packed whether the caller requested each document as encoded bytes, and not as typed
-   * fields of protobuf
+   *     fields of protobuf
    * @throws IllegalStateException a stored document can't be encoded; writes are validated, so this
-   * is an error of the server
+   *     is an error of the server
    */
   public static GetAnswer toGet(ReadAnswer answer, boolean packed, SessionToken seen) {
     return toGet(answer, packed, header(answer.header(), seen.after(answer)));

@@ -144,7 +144,7 @@ public final class Backups {
    *
    * @param table the saved definition, under the name that the new table gets
    * @param subjectsOf the table whose subjects also cover the new table's rows, named by its first
-   * id, which renames and loads don't change; 0 for none
+   *     id, which renames and loads don't change; 0 for none
    */
   public TableSpec createCopy(TableSpec table, int subjectsOf)
       throws RefusedException, InterruptedException {

@@ -50,9 +50,11 @@ final class ClientDirectoryCache implements AutoCloseable {
 
   private final Channels channels;
   private final List<Address> endpoints;
+
   /** The fetch that is under way; null if there is none. */
   private final AtomicReference<@Nullable CompletableFuture<RoutingTable>> fetching =
       new AtomicReference<>();
+
   private final Region localRegion;
   private final Optional<PersistentDirectoryCache> directoryFile;
   private volatile RoutingTable routingTable;
@@ -175,11 +177,12 @@ final class ClientDirectoryCache implements AutoCloseable {
    * Asks for the directory, in the background, if the refusal may mean that it has changed. A
    * region that was lost or failed over can't say so itself, and neither can a node that has left.
    * So there are two checks, each with its own rate:
+   *
    * <ul>
-   * <li>If the server can't serve and names no other server, its whole region may have failed. The
-   * client asks a node of another region.
-   * <li>A partition may have been split or moved. After {@code NOT_LEADER} the client asks the same
-   * server, and after {@code HOME_UNREACHABLE} any server that answers.
+   *   <li>If the server can't serve and names no other server, its whole region may have failed.
+   *       The client asks a node of another region.
+   *   <li>A partition may have been split or moved. After {@code NOT_LEADER} the client asks the
+   *       same server, and after {@code HOME_UNREACHABLE} any server that answers.
    * </ul>
    */
   void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {

@@ -179,6 +179,7 @@ final class CutSurvey {
   final class Losses {
     /** The writes that the heirs lack or revert, by commit and table. */
     private final List<CommitWrites> lost;
+
     /** Whether the leader of every partition of the heirs has counted completely. */
     private final boolean haveHeirsCounted;
 

@@ -29,8 +29,10 @@ final class DomainPages implements RowScan.Pages {
   private final ScanOptions options;
   private final Function<ScanOptions, RowScan> open;
   private TableSpec table;
+
   /** The number of rows returned so far, which count against the limit in later domains. */
   private long rows;
+
   /** The scan of the present domain; null before its first page. */
   private @Nullable RowScan scan;
 

@@ -18,7 +18,7 @@ import java.util.SortedSet;
  * the next one.
  *
  * @param ruleVersion the version of the table's home rule when the first page was read. A
- * relocation changes it
+ *     relocation changes it
  * @param inner a node's token within that domain; empty at its beginning
  */
 record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {

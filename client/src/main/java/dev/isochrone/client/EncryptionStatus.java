@@ -9,10 +9,10 @@ import java.util.List;
  *
  * @param version counts the changes of these keys; 0 if the region has none
  * @param wrappingKey the URI of the key with which these keys are themselves encrypted; empty if
- * the region has none
+ *     the region has none
  * @param keys the numbers of the keys, ascending
  * @param primary the number of the key that encrypts new bytes, unrelated to a table's primary key;
- * 0 if they are written in plaintext
+ *     0 if they are written in plaintext
  */
 public record EncryptionStatus(
     Region region,

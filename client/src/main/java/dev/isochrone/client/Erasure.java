@@ -65,17 +65,21 @@ final class Erasure {
   private final IsochroneClient client;
   private final TableSpec table;
   private final Key prefix;
+
   /**
    * The home versions that the present pass has seen. More than one means that homes have moved.
    */
   private final Set<Integer> homeVersions = new HashSet<>();
+
   /**
    * The related tables, such as restored copies, that keep their rows, as the nodes report them.
    * Each is named by its number as a copy of the original table.
    */
   private final Set<Long> spared = new TreeSet<>();
+
   /** How many rows were erased so far. */
   private long rows;
+
   /** The latest time that a node has reported for its part of the erasure. */
   private HlcTimestamp last = HlcTimestamp.MIN;
 

@@ -49,9 +49,12 @@ public final class Feed {
   private final Dispatcher dispatcher;
   private final FeedScope scope;
   private TableName table;
+
   /** Identifies the table across renames; empty until {@code follow} is called. */
   private Optional<FollowedTable> followed = Optional.empty();
+
   private FeedStart start;
+
   /** Whether documents of SQL's tables have their columns; otherwise they are as stored. */
   private boolean isByColumn = true;
 
@@ -84,7 +87,7 @@ public final class Feed {
    * Returns the next page. If no change comes within a second, the page has none.
    *
    * @throws RefusedException {@code HISTORY_GONE} if changes are missing. After a temporary
-   * refusal, the next call continues at the same place
+   *     refusal, the next call continues at the same place
    */
   public FeedPage next() throws RefusedException, InterruptedException {
     return next(FeedRequest.CHANGES_MAX);

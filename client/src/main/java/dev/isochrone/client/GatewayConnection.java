@@ -59,11 +59,13 @@ final class GatewayConnection {
 
   private final Dispatcher dispatcher;
   private final Transaction.Options options;
+
   /**
    * Whether the transaction locks every row that it gets or writes. Every attempt after the first
    * does that.
    */
   private final boolean locksAll;
+
   private final Set<TableName> tables = new HashSet<>();
 
   /** The domains of the rows named so far, in tables with residency by home. */

@@ -135,6 +135,7 @@ public final class GroupMember implements AutoCloseable {
   private final Map<Integer, Position> ended = new HashMap<>();
 
   private volatile Set<Integer> shards = Set.of();
+
   /** When this member stops showing signs of life, unless it polls again. */
   private volatile TimeLimit nextPoll;
 

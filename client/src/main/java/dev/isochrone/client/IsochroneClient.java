@@ -772,7 +772,7 @@ public final class IsochroneClient implements AutoCloseable {
    * including those of regions that were not awaited.
    *
    * @param ask asks these nodes once, and returns their answers. A node without an answer is asked
-   * again
+   *     again
    * @param confirms whether an answer is a confirmation
    */
   <V> SortedSet<NodeId> awaitNodes(

@@ -132,8 +132,8 @@ public final class RegionRemovals {
 
   /**
    * Sends the order to one node at a time, among those that have just answered. The controller
-   * waits for silent nodes before it answers, so a node needs more time than a {@link AnyServerCall}
-   * over several nodes would give it.
+   * waits for silent nodes before it answers, so a node needs more time than a {@link
+   * AnyServerCall} over several nodes would give it.
    */
   private RemovalPreview send(RemovalOrder order, boolean isDryRun)
       throws RefusedException, InterruptedException {

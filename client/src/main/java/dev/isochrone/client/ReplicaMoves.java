@@ -33,7 +33,7 @@ public final class ReplicaMoves {
    * go on after the call. Idempotent: repeat the call until it returns nothing.
    *
    * @param by the node that takes over; if empty, one is chosen for each Raft log, whose partitions
-   * move together
+   *     move together
    * @param isDryRun only returns what would move
    * @throws RefusedException there is no such node, or no node that can take over
    */

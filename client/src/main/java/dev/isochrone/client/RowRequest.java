@@ -96,7 +96,7 @@ sealed interface RowRequest<V> {
    * @param rows valid for {@link WriteRequest}
    * @param tableId refuses any other table of this name; empty if any will do
    * @param isBlock whether the rows need only share their home and partition, instead of their
-   * partition key
+   *     partition key
    */
   record Write(
       TableName table,

@@ -71,9 +71,12 @@ public final class RowScan implements AutoCloseable {
 
   /** Gives the routing table in which the table's servers are looked up; see {@code routeBy}. */
   private Supplier<Outcome<RoutingTable>> routes;
+
   private @Nullable ScanStream stream;
+
   /** The server of the latest stream. */
   private @Nullable Endpoint server;
+
   private @Nullable ScanRoute route;
 
   /** The version of the directory when the present retries began. */
@@ -84,17 +87,22 @@ public final class RowScan implements AutoCloseable {
    * afresh: after a page has arrived, or the directory has changed.
    */
   private @Nullable RetryState retryState;
+
   private @Nullable ScanPage<ScannedRow> page;
   private int nextRow;
+
   /**
    * Continues after the last page whose rows were all returned. A new stream continues after {@code
    * page} instead, the last page received.
    */
   private Bytes token;
+
   private long receivedRows;
   private boolean isEnded;
+
   /** Whether the present stream has not delivered a page yet. */
   private boolean isNewStream = true;
+
   private int resumeCount;
 
   /**
@@ -102,7 +110,7 @@ public final class RowScan implements AutoCloseable {
    *
    * @param session the session that reads, if any
    * @param isByColumn whether documents of SQL's tables have their columns; otherwise they are as
-   * stored, for backups
+   *     stored, for backups
    */
   record Scanned(TableName table, ScanRange range, Optional<Session> session, boolean isByColumn) {
     Scanned(TableName table, ScanRange range, Optional<Session> session) {

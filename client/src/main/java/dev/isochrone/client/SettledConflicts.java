@@ -9,9 +9,9 @@ import java.util.List;
  *
  * @param settled the number of versions that were replayed or dropped
  * @param skipped the ids of conflicts whose row has changed, or that were settled otherwise
- * meanwhile
+ *     meanwhile
  * @param ofTransactions the number of records that were not replayed because their table is
- * transactional, where single rows would tear transactions
+ *     transactional, where single rows would tear transactions
  */
 public record SettledConflicts(int settled, List<Bytes> skipped, int ofTransactions) {
   public SettledConflicts {

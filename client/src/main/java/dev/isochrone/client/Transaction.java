@@ -75,8 +75,10 @@ public final class Transaction implements AutoCloseable {
   private final GatewayConnection gateway;
   private final int attempt;
   private final List<Statement> unsent = new ArrayList<>();
+
   /** The sessions of the written tables. They get the token of the commit. */
   private final Set<Session> sessions = new HashSet<>();
+
   private int unsentBytes;
   private WriteConcern concern = WriteConcern.HOME;
   private String id = "";
@@ -120,7 +122,7 @@ public final class Transaction implements AutoCloseable {
    * How a transaction runs.
    *
    * @param waivesStandbys whether a commit over several regions skips their standbys. It is then
-   * faster and needs no third region, but a failover can tear it
+   *     faster and needs no third region, but a failover can tear it
    */
   public record Options(Isolation isolation, boolean waivesStandbys) {
     public static final Options DEFAULT =
@@ -419,7 +421,7 @@ public final class Transaction implements AutoCloseable {
    * {@code NOT_TRUSTED} is of that last kind, but is not repeated: it reports a wrong setup of TLS.
    *
    * @throws RefusedException the failure, if it came from elsewhere than this transaction, if a
-   * repetition is unsafe or can't help, or if the deadline comes first
+   *     repetition is unsafe or can't help, or if the deadline comes first
    */
   @SuppressWarnings("ReferenceEquality") // The body's own requests can fail with an equal refusal.
   Transaction repeatAfter(RefusedException failure, Dispatcher dispatcher, TimeLimit deadline)
@@ -462,7 +464,7 @@ public final class Transaction implements AutoCloseable {
    * Sends the unsent statements.
    *
    * @param required how many of the first statements must succeed, or else the transaction ends.
-   * The caller has already seen deferred writes succeed, so it can't go on without them
+   *     The caller has already seen deferred writes succeed, so it can't go on without them
    */
   @CanIgnoreReturnValue
   private TransactionAnswer sendUnsent(int required) throws RefusedException {

@@ -131,7 +131,7 @@ public final class WriteBlock {
    * waiting row is not sent, and gets the same failure.
    *
    * @param mayBeWritten whether the block may have been written already, so that the outcome of a
-   * refused row is unknown
+   *     refused row is unknown
    */
   private List<CompletableFuture<WriteAnswer>> writeEach(boolean mayBeWritten) {
     List<CompletableFuture<WriteAnswer>> answers = new ArrayList<>();

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * versions up to that time.
  *
  * @param context covers the removed deletions and what they had replaced. The partition has
- * received all versions up to these times, so in a row that it lacks none of them is live
+ *     received all versions up to these times, so in a row that it lacks none of them is live
  */
 public record ForgottenDeletions(CausalContext context) {
   public static final ForgottenDeletions NONE = new ForgottenDeletions(CausalContext.EMPTY);

@@ -10,9 +10,9 @@ import java.util.List;
  *
  * @param row the row after the merge
  * @param displaced under the policy {@code lww}, the versions that have lost against the row's
- * version although its writer had not seen them, ascending; always empty under policies that keep
- * siblings. Only the region where a version was written can tell whether it is lost: see {@link
- * #lostVersions}.
+ *     version although its writer had not seen them, ascending; always empty under policies that
+ *     keep siblings. Only the region where a version was written can tell whether it is lost: see
+ *     {@link #lostVersions}.
  */
 public record MergedRow(SiblingSet row, List<RowVersion> displaced)
     implements RemoteMergeResult, LocalWriteResult {

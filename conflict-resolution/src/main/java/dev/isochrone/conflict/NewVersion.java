@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param document the encoded document; empty if the write deletes the row
  * @param context the causal context that the writer sent, which covers the versions that it had
- * read; empty for a blind write
+ *     read; empty for a blind write
  */
 public record NewVersion(
     Stamp stamp,

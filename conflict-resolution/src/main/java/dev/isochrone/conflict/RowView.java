@@ -16,7 +16,7 @@ import java.util.Set;
  * replaces it.
  *
  * @param seen the causal context of the whole row ({@code SiblingSet.context}): for each origin,
- * the time up to which the region has seen that origin's versions of the row
+ *     the time up to which the region has seen that origin's versions of the row
  */
 public record RowView(Set<Stamp> versions, CausalContext seen) {
   public RowView {

@@ -48,8 +48,8 @@ public interface ReplicatedStateMachine<P extends Proposal> {
    * Called before the first entry of a shared log.
    *
    * @param unborn finds, by its number, a state machine of the same log that waits for its first
-   * state, such as the child of a split. {@link #apply} may give it that state, durably and at the
-   * entry's position
+   *     state, such as the child of a split. {@link #apply} may give it that state, durably and at
+   *     the entry's position
    */
   default void onShared(IntFunction<Optional<ReplicatedStateMachine<?>>> unborn) {}
 

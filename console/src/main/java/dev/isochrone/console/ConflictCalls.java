@@ -34,7 +34,7 @@ final class ConflictCalls {
    * A page of conflicts.
    *
    * @param domain if the table's residency depends on each row's home: the residency domain of this
-   * node's region, the only one whose conflicts are listed. Otherwise empty
+   *     node's region, the only one whose conflicts are listed. Otherwise empty
    * @param next the argument {@code from} of the next page; empty on the last page
    */
   record Page(List<Pair> conflicts, Optional<DomainName> domain, Bytes next) {}

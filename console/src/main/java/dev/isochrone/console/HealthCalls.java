@@ -31,7 +31,7 @@ final class HealthCalls {
    * What the loss of a region would cost now.
    *
    * @param needsOperator whether a person would have to act before all rows are served again; empty
-   * if that is unknown
+   *     if that is unknown
    */
   record Loss(Optional<Boolean> needsOperator, String says) {}
 

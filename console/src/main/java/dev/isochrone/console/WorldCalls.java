@@ -65,7 +65,7 @@ final class WorldCalls {
    *
    * @param lag the lag of the slowest link; empty unless all are known
    * @param loss the span of time whose writes only {@code from} has, and a failover would lose;
-   * empty unless all are known
+   *     empty unless all are known
    * @param changes how many changes are not acknowledged; a lower bound if the state is unknown
    */
   record RegionLink(

@@ -27,7 +27,7 @@ import java.util.TreeMap;
  *
  * @param batch has no changes; empty to ask for the cursors only
  * @param after for each partition that has rows in the batch's interval: the end of its last part,
- * or {@link #LEFT_OUT}
+ *     or {@link #LEFT_OUT}
  */
 public record Advance(
     OriginPartition sender, Optional<ChangeBatch> batch, SortedMap<Integer, Long> after) {

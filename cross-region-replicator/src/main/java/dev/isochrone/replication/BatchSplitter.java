@@ -33,7 +33,7 @@ final class BatchSplitter {
    * end and times.
    *
    * @param changes all changes that the partition gets after {@code from}. The other sequences of
-   * the interval count as sent to other partitions
+   *     the interval count as sent to other partitions
    */
   static ChangeBatch part(ChangeBatch batch, long from, List<Change> changes) {
     long to = batch.interval().to();

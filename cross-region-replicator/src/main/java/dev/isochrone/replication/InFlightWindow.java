@@ -33,6 +33,7 @@ final class InFlightWindow {
 
   /** So many batches may be in flight before the sender pauses between batches. */
   private static final int UNPACED_BATCHES = 4;
+
   private static final long PAUSE_STEP_NANOS = 2_000_000;
 
   private final Deque<Batch> unacknowledged = new ArrayDeque<>();

@@ -25,9 +25,9 @@ public interface Inbox {
    * @param greatestCursor the cursor of the partition that is furthest ahead
    * @param greatestFrontier the frontier of that partition; the lowest one if there are several
    * @param hasRestarted whether a partition has started at a later time than its frontier of the
-   * origin's region, and so may have older disks. Only {@link #progress} reports this
+   *     origin's region, and so may have older disks. Only {@link #progress} reports this
    * @param resolved every partition has the versions of the origin's whole region up to this time,
-   * and no failover will revert them. Only {@link #propose} reports this
+   *     and no failover will revert them. Only {@link #propose} reports this
    */
   record Applied(
       long cursor,

@@ -10,9 +10,9 @@ import java.time.Duration;
  * @param batchBytesMax maximum size of a batch; a single larger change is still sent in one batch
  * @param batchesMax maximum number of unacknowledged batches, even if the peer would allow more
  * @param mailboxMax maximum number of events, such as acknowledgements, that wait for the link to
- * handle them. Further events are dropped, and the link recovers after {@code silenceMax}
+ *     handle them. Further events are dropped, and the link recovers after {@code silenceMax}
  * @param silenceMax the stream is closed if a welcome or an acknowledgement is overdue by this
- * time. It is long enough for several elections in the peer's partition
+ *     time. It is long enough for several elections in the peer's partition
  */
 public record LinkConfig(
     int batchBytesMax, int batchesMax, int mailboxMax, Duration silenceMax, Retry retry) {

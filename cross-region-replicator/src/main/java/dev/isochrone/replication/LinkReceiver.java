@@ -54,11 +54,13 @@ public final class LinkReceiver {
   // Set by the hello.
   private Optional<Hello> hello = Optional.empty();
   private long received; // last proposed sequence
+
   /**
    * The greatest frontier that this stream has acknowledged. {@code applied} is the same for the
    * cursor. So an acknowledgement never goes back.
    */
   private HlcTimestamp frontier = HlcTimestamp.MIN;
+
   private long applied;
 
   private final SortedMap<Long, Long> inProposal =

@@ -41,13 +41,13 @@ import java.util.OptionalLong;
  * <p>Invariants:
  *
  * <ul>
- * <li>A batch begins where the previous one ended; the first begins at the peer's cursor.
- * <li>There are never more unacknowledged batches than the peer gave credits for.
- * <li>A batch without changes, which only carries a closed timestamp, is sent only if the outbox
- * has nothing else and such batches have less than a quarter of the credits.
- * <li>A batch never carries a closed timestamp that the outbox has not closed.
- * <li>A batch never contains a row that the peer must not hold.
- * <li>Nothing is sent to a peer whose history differs from that of the outbox.
+ *   <li>A batch begins where the previous one ended; the first begins at the peer's cursor.
+ *   <li>There are never more unacknowledged batches than the peer gave credits for.
+ *   <li>A batch without changes, which only carries a closed timestamp, is sent only if the outbox
+ *       has nothing else and such batches have less than a quarter of the credits.
+ *   <li>A batch never carries a closed timestamp that the outbox has not closed.
+ *   <li>A batch never contains a row that the peer must not hold.
+ *   <li>Nothing is sent to a peer whose history differs from that of the outbox.
  * </ul>
  *
  * <p>Not thread-safe; one thread owns it.
@@ -94,8 +94,10 @@ public final class LinkSender {
 
   /** The latest announcement of the outbox: its last sequence, and the times that it has closed. */
   private OutboxWatermark announced = OutboxWatermark.NOTHING;
+
   /** All peers have applied the outbox up to this sequence. */
   private long settled;
+
   private long outboxLast; // the last known sequence of the outbox
   private long acknowledged;
   private HlcTimestamp frontier = HlcTimestamp.MIN;
@@ -106,12 +108,16 @@ public final class LinkSender {
 
   // State of the current stream.
   private long session;
+
   /** The batches that were sent and are not acknowledged yet. */
   private final InFlightWindow window = new InFlightWindow();
+
   /** While the link is pacing, no batch is sent before this time. */
   private long nextBatchNanos;
+
   /** Whether the stream's send buffer takes another batch. */
   private boolean writable;
+
   private boolean resumed; // the peer reported a gap, and has acknowledged nothing since
 
   /**

@@ -8,7 +8,7 @@ import dev.isochrone.model.ClusterId;
  * @param self this region in its current incarnation
  * @param levels the versions of the link protocol that this server supports
  * @param creditsMax a sender needs one <b>credit</b> for each batch. This is the maximum number of
- * batches of one stream that are proposed and not yet applied; 1 to 1024
+ *     batches of one stream that are proposed and not yet applied; 1 to 1024
  */
 public record LinkTarget(ClusterId cluster, Peer self, FeatureLevels levels, int creditsMax) {
   /**

@@ -3,7 +3,6 @@ package dev.isochrone.replication;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.row.Change;
-import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.placement.Residency;
 import java.util.ArrayList;
@@ -19,16 +18,16 @@ import java.util.OptionalInt;
  * sequences.
  *
  * @param from the requested position; greater if the changes after it were already trimmed, in
- * which case the slice can't be sent
+ *     which case the slice can't be sent
  * @param to equal to {@code from} if there are no changes after it
  * @param endsInsideEntry whether a log entry was too large for the slice
  * @param closed the closed timestamp of the last log entry that ends in the slice; {@link
- * HlcTimestamp#MIN} if none does
+ *     HlcTimestamp#MIN} if none does
  * @param resolved the resolved timestamp of the same entry
  * @param changes ascending, one for each sequence that has one
  * @param freeze the partition's last freeze, as of a moment after the changes were read
  * @param isPartOfCopy whether the slice lies in a copy of all rows, such as a new region gets. The
- * peer may then never get the earlier versions of these rows
+ *     peer may then never get the earlier versions of these rows
  */
 public record OutboxSlice(
     long from,

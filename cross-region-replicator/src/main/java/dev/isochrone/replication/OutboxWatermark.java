@@ -12,7 +12,7 @@ import dev.isochrone.model.row.Freeze;
  * @param sequence the last change of the outbox; 0 if there never was one
  * @param closed no change after {@code sequence} belongs to a log entry closed at or before this
  * @param resolved no change after {@code sequence} has a time at or before this. Prepared
- * transactions hold it below {@code closed}
+ *     transactions hold it below {@code closed}
  * @param freeze the partition's last freeze, as of that step
  */
 public record OutboxWatermark(

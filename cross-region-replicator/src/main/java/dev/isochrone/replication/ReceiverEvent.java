@@ -14,7 +14,7 @@ public sealed interface ReceiverEvent {
    * The sender opened the stream.
    *
    * @param progress how far this region has applied the changes of the sending partition, or why it
-   * accepts nothing
+   *     accepts nothing
    */
   record HelloReceived(Hello hello, Outcome<Inbox.Applied> progress) implements ReceiverEvent {}
 

@@ -32,11 +32,11 @@ import java.util.function.Consumer;
  * partition has reached its end, in one of two ways:
  *
  * <ul>
- * <li>A partition with rows in the round gets a <i>part</i>: its rows of the batches that wait. It
- * gets one part at a time, and each part begins where its previous one ended, so the partition can
- * find gaps.
- * <li>All other partitions get one {@link Advance}, which only moves their cursors, and can cover
- * many rounds.
+ *   <li>A partition with rows in the round gets a <i>part</i>: its rows of the batches that wait.
+ *       It gets one part at a time, and each part begins where its previous one ended, so the
+ *       partition can find gaps.
+ *   <li>All other partitions get one {@link Advance}, which only moves their cursors, and can cover
+ *       many rounds.
  * </ul>
  *
  * <p>A partition answers {@code HANDING_OVER} while a split or merge moves its slots.
@@ -120,14 +120,18 @@ public final class RegionReceiver {
   }
 
   private final OriginPartition sender;
+
   /** The open rounds, oldest first. */
   private final List<Round> rounds = new ArrayList<>();
+
   /** The partitions that have a part to which they have not answered yet. */
   private final Set<Integer> inFlight = new HashSet<>();
+
   /**
    * The partitions that have answered {@code HANDING_OVER}. They get no part until {@code retry}.
    */
   private final Set<Integer> handingOver = new HashSet<>();
+
   private Layout layout;
   private boolean needsRetry;
   private int retries; // since the last complete round

@@ -20,7 +20,7 @@ public sealed interface SenderEvent {
    * The outbox has new changes or a newer closed timestamp.
    *
    * @param announced its last sequence, with the closed timestamp that holds once everything up to
-   * it has arrived
+   *     it has arrived
    * @param settled all peers have applied everything up to this sequence; sent with the next batch
    */
   record OutboxAdvanced(OutboxWatermark announced, long settled) implements SenderEvent {}

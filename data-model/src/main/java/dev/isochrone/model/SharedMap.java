@@ -212,6 +212,7 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
   /** The values of one version, with their summaries. */
   static final class Values<V> extends AbstractList<V> {
     final List<List<V>> chunks;
+
     /** The result of each summary that was computed for this version. */
     final Map<Summary<V, ?>, Summary.Known<V, ?>> summaries = new ConcurrentHashMap<>();
 

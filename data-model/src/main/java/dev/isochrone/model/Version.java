@@ -6,7 +6,7 @@ package dev.isochrone.model;
  * even if the old region's clock was ahead.
  *
  * @param homeEpoch 1 at first, and higher after each change of the row's home; 0 in multi-master
- * tables
+ *     tables
  */
 public record Version(int homeEpoch, Stamp stamp) implements Comparable<Version> {
   public Version {

@@ -28,7 +28,7 @@ import java.util.function.Function;
  * <p>In this class, the holders of a home don't include the home itself.
  *
  * @param byTable by table id and home. A home without an entry has its copies in the nearest
- * regions
+ *     regions
  */
 public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
   public static final CopyPlan NONE = new CopyPlan(new TreeMap<>());

@@ -12,7 +12,7 @@ import java.util.Optional;
  * regions have the same versions of them.
  *
  * @param sharedUpTo all other regions have the region's versions up to this time; {@link
- * HlcTimestamp#MAX} unless the region was lost
+ *     HlcTimestamp#MAX} unless the region was lost
  */
 public record Departure(Region region, Origin origin, Stage stage, HlcTimestamp sharedUpTo) {
 

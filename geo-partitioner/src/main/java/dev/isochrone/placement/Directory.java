@@ -46,12 +46,12 @@ import java.util.stream.Stream;
  * @param domains the residency domains: regions that may store certain rows
  * @param overrides rows whose home was moved away from the one that their table's rule gives
  * @param lastTableId the greatest table id ever assigned. A table id up to this one that is not
- * among the tables was dropped; a greater one is not known here yet.
+ *     among the tables was dropped; a greater one is not known here yet.
  * @param joinedLater regions that began without the rows that the others had
  * @param departures regions that leave or have left; those that were removed are not among the
- * regions
+ *     regions
  * @param copyPlan which regions have the copies of tables with a limited number of copies, once
- * regions have joined or left
+ *     regions have joined or left
  * @param relocation the relocation that is under way
  */
 public record Directory(

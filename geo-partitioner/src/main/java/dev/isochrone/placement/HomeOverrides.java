@@ -24,11 +24,12 @@ import java.util.stream.Stream;
 /**
  * The moved homes of a cluster: rows whose home differs from the one that their table's rule gives.
  * A move has one of three scopes:
+ *
  * <ul>
- * <li>a <b>partition key</b>, such as one customer;
- * <li>a <b>home value</b>: all rows with the same value in the rule's only column, such as a
- * country;
- * <li>a <b>rule home</b>: all rows that the rule gives to one region, as after a failover.
+ *   <li>a <b>partition key</b>, such as one customer;
+ *   <li>a <b>home value</b>: all rows with the same value in the rule's only column, such as a
+ *       country;
+ *   <li>a <b>rule home</b>: all rows that the rule gives to one region, as after a failover.
  * </ul>
  *
  * <p>A scope is stored as a <b>token</b>, which is a keyed hash. The directory is copied to
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  * test a guessed key, but can't recover keys from tokens.
  *
  * @param secret the key of the hash, constant for the lifetime of the cluster; at least {@link
- * #SECRET_BYTES_MIN} bytes, or empty if no home was moved
+ *     #SECRET_BYTES_MIN} bytes, or empty if no home was moved
  * @param byTable for each table id, the moved homes by their token
  * @param versions the cluster's home version, with its open failovers
  */
@@ -58,7 +59,7 @@ public record HomeOverrides(
    *
    * @param epoch at least 2, because epoch 1 is the original home
    * @param former the other regions that were the home of these rows, each with the home version at
-   * which it lost them
+   *     which it lost them
    * @param value for a moved partition key, the token of its home value, if that is known
    */
   public record MovedHome(
@@ -85,7 +86,7 @@ public record HomeOverrides(
    *
    * @param formerHomes the result of {@code formerHomes(TableSpec)}
    * @param known the table's tokens whose input is the name of a region. After a failover, these
-   * are usually all of its tokens, and a look-up then needs no hash
+   *     are usually all of its tokens, and a look-up then needs no hash
    */
   private record Index(Map<Region, Map<Region, Integer>> formerHomes, Map<Input, Bytes> known) {}
 

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * homes</b>. The first of these that exists decides:
  *
  * <ol>
- * <li>a move of the row's partition key, such as one customer;
- * <li>a move of its <b>home value</b>, the value in the rule's only column, such as {@code FR};
- * <li>a move of all rows that the rule gives to one region, as after a failover;
- * <li>the region that the rule gives.
+ *   <li>a move of the row's partition key, such as one customer;
+ *   <li>a move of its <b>home value</b>, the value in the rule's only column, such as {@code FR};
+ *   <li>a move of all rows that the rule gives to one region, as after a failover;
+ *   <li>the region that the rule gives.
  * </ol>
  *
  * <p>All methods are pure functions.

@@ -13,9 +13,9 @@ import java.util.SortedSet;
  * its first partition.
  *
  * @param version incremented when slots move to other partitions, from 1; not when replicas move to
- * other nodes
+ *     other nodes
  * @param entries ascending by id, from 0, with those of merged partitions; each slot belongs to
- * exactly one of them
+ *     exactly one of them
  */
 public record Layout(long version, List<PartitionEntry> entries) {
   public Layout {

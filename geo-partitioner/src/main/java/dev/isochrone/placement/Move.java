@@ -10,13 +10,13 @@ import java.util.Optional;
  * of a merge or split of partitions.
  *
  * @param version the version of the region directory that began the change or last changed its
- * target
+ *     target
  * @param to the nodes that shall store the log, ascending
  * @param hosts every node that may be a member of the Raft group until the change ends, ascending
  * @param isForMerge whether the log's partition merges into another partition when the change ends;
- * only known to the controllers
+ *     only known to the controllers
  * @param copy present if the move stands for a split or merge that copies rows from one partition
- * to another; the layout changes when this move ends
+ *     to another; the layout changes when this move ends
  */
 public record Move(
     long version,
@@ -28,7 +28,7 @@ public record Move(
    * Two partitions, of which one gives slots to the other.
    *
    * @param isFork whether the taker is a {@linkplain PartitionEntry#isForked forked} child: it
-   * begins in the giver's log, with the giver's files instead of a copy of the rows
+   *     begins in the giver's log, with the giver's files instead of a copy of the rows
    */
   public record Transfer(int giver, int taker, boolean isFork) {
     public Transfer(int giver, int taker) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param log the id of the first partition that has the same log
  * @param parent the partition that it was split from; its own id if the region began with it
  * @param isForked whether it began in its parent's log, with its parent's files instead of a copy
- * of the rows. No log has the first rows of such a partition
+ *     of the rows. No log has the first rows of such a partition
  */
 public record PartitionEntry(
     int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent, boolean isForked) {

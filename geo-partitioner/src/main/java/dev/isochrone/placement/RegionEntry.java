@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param nodes by id
  * @param coordinates the region's location, used when home rules by location are defined
  * @param moves by log, the changes of its nodes that are under way; only known to the region's own
- * nodes
+ *     nodes
  */
 public record RegionEntry(
     Region region,

@@ -141,10 +141,11 @@ public final class Succession {
   /**
    * Whether a relocation has taken the row from its writer. That is so if the table was relocated,
    * the row's home is another region than the writer now, and one of the following holds:
+   *
    * <ul>
-   * <li>The writer does not store the rows of the present home.
-   * <li>The present home's rows have other holders than the rows whose home is the writer. A plain
-   * move needs the same holders, so only a relocation can have moved the row.
+   *   <li>The writer does not store the rows of the present home.
+   *   <li>The present home's rows have other holders than the rows whose home is the writer. A
+   *       plain move needs the same holders, so only a relocation can have moved the row.
    * </ul>
    */
   private static boolean hasLeft(Directory directory, StoredKey key, Region writer) {

@@ -17,14 +17,14 @@ import java.util.TreeMap;
  * Size, regions and ports of a cluster that ends with this process.
  *
  * @param dir contains the cluster's id and a directory for each node; a later start continues with
- * the existing data
+ *     the existing data
  * @param portBase node i, in the order of regions and zones, listens on port {@code portBase + 10
- * i} for clients, and on the following ports for servers, Raft, HTTP and SQL
+ *     i} for clients, and on the following ports for servers, Raft, HTTP and SQL
  * @param regions zones by region, with one node per zone
  * @param tables the tables of a cluster that runs without controllers
  * @param regionSettings partitions, residency domains and coordinates of the regions
  * @param tls whether all ports use TLS; the certificates are created in {@code dir/tls} at the
- * first start
+ *     first start
  */
 public record InProcessClusterConfig(
     String name,

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param classPath class path in the JVM's syntax
  * @param archive class data archive for this class path, or ahead-of-time cache ({@code *.aot}),
  *     which makes JVMs start faster; a JVM ignores it if it is missing or does not match
- * @param jvmOptions options that override those every node needs; {@code {node}} is replaced by
- *     the node's name
+ * @param jvmOptions options that override those every node needs; {@code {node}} is replaced by the
+ *     node's name
  * @param engine storage engine section of the node's configuration file
  * @param isThisRelease false if the program may be older, and so refuse newer settings
  */

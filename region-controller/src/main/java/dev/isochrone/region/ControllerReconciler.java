@@ -45,12 +45,12 @@ import org.slf4j.LoggerFactory;
  * <p>Each call of {@code reconcile} is one round, which:
  *
  * <ul>
- * <li>registers this controller's disk in the global directory, and notes the cluster's id on the
- * disk;
- * <li>fetches a copy (a "mirror") of the global directory, if this controller has no vote in it;
- * <li>asks whether the global directory has gone back in time, if there is a sign of that;
- * <li>proposes the next of the {@link ReconcileSteps} or else of {@link
- * dev.isochrone.region.nodes.Upkeep}, if this controller leads its region.
+ *   <li>registers this controller's disk in the global directory, and notes the cluster's id on the
+ *       disk;
+ *   <li>fetches a copy (a "mirror") of the global directory, if this controller has no vote in it;
+ *   <li>asks whether the global directory has gone back in time, if there is a sign of that;
+ *   <li>proposes the next of the {@link ReconcileSteps} or else of {@link
+ *       dev.isochrone.region.nodes.Upkeep}, if this controller leads its region.
  * </ul>
  *
  * <p>Not thread-safe. Each kind of call keeps its future in a field, and is not started again while
@@ -72,10 +72,12 @@ final class ControllerReconciler {
   private final Stalls stalls;
   private final RegionNodes nodes;
   private final ControllerRoster roster;
+
   /** Whether this is the controller's original disk, which has the controller's own name. */
   private final boolean isFirstDisk;
 
   private int rounds;
+
   /** How often {@code askNextController} has asked; it chooses whom to ask next. */
   private int questions;
 
@@ -266,7 +268,7 @@ final class ControllerReconciler {
    * accepted one after a restart.
    *
    * @throws RefusedException if the directory has another disk under this name, or a later disk has
-   * replaced this one
+   *     replaced this one
    */
   private void bind() throws RefusedException {
     GlobalDirectoryState global = globalDirectory.state();

@@ -61,10 +61,10 @@ import org.slf4j.LoggerFactory;
  * their <b>seats</b>, their places in these groups. Then it:
  *
  * <ul>
- * <li>moves to the new group if another controller has restored a directory;
- * <li>restores a directory that has lost its majority, by itself or on an operator's order;
- * <li>changes the members of each group that this controller leads, for example to replace a lost
- * disk.
+ *   <li>moves to the new group if another controller has restored a directory;
+ *   <li>restores a directory that has lost its majority, by itself or on an operator's order;
+ *   <li>changes the members of each group that this controller leads, for example to replace a lost
+ *       disk.
  * </ul>
  *
  * <p>Only a group's own list of members says who votes. A restore founds a new group, the next

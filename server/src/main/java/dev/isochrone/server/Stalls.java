@@ -96,8 +96,8 @@ public final class Stalls {
    * Consecutive failures of one piece of work.
    *
    * @param gapNanosMax how long after the last failure the streak lapses, because the attempts seem
-   * to have ceased. From the second failure on, it is twice the last gap, and at least {@code
-   * PATIENCE}
+   *     to have ceased. From the second failure on, it is twice the last gap, and at least {@code
+   *     PATIENCE}
    */
   private record Streak(
       Cause cause, long count, long firstNanos, long lastNanos, long gapNanosMax) {

@@ -22,7 +22,7 @@ public record DirectoryVotes(Optional<Region> region, List<Voter> voters, boolea
    * A controller with a vote.
    *
    * @param disk the controller's name as a voter. It has a suffix such as {@code -disk2} if the
-   * controller had earlier disks
+   *     controller had earlier disks
    */
   public record Voter(NodeId disk, Region region, boolean answers) {}
 }

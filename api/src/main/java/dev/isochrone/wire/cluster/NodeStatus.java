@@ -33,13 +33,13 @@ public record NodeStatus(
    *
    * @param controllers of the node's region; empty if the cluster has none
    * @param diskRefuses how long the node has been rejecting writes because its disk is almost full;
-   * empty: it accepts writes
+   *     empty: it accepts writes
    * @param measured distances and clock offsets to other nodes
    * @param certificateExpires empty without TLS
    * @param formatLevel what servers may write, see {@link dev.isochrone.model.FormatLevel}; 0 if
-   * that is unknown, or if the cluster has no controllers
+   *     that is unknown, or if the cluster has no controllers
    * @param changesRefused why the controllers refuse changes of tables, domains and regions; empty
-   * if they accept them
+   *     if they accept them
    * @param failingKeys the encryption keys that the node can't unwrap
    * @param stalls its work that does not advance
    * @param work its long work, such as copies and index builds

@@ -7,7 +7,7 @@ import java.util.List;
  * The regions whose removal from the cluster has begun, but not ended. These removals end together.
  *
  * @param waitsFor what the removals still wait for, as a text for people; empty if there are no
- * regions
+ *     regions
  */
 public record PendingRemovals(List<Region> regions, String waitsFor) {
   public PendingRemovals {

@@ -24,11 +24,11 @@ public record RemovalPreview(
    *
    * @param newHomes the regions that take over rows; none in a multi-master table
    * @param rows live rows whose newest version the region wrote; empty if no region could count
-   * them
+   *     them
    * @param inheritedRowsMax live rows whose newest version is of a region that was removed earlier.
-   * The region may have inherited any of these, and then they move too
+   *     The region may have inherited any of these, and then they move too
    * @param lostAfter the region's writes after this time may be in no other region, and their
-   * number can't be known; empty unless the region is lost
+   *     number can't be known; empty unless the region is lost
    */
   public record TableChange(
       TableName table,

@@ -24,9 +24,10 @@ import java.util.OptionalLong;
  * @param arrived progress of the changes from each partition of the other regions
  * @param rows live rows by table and origin region
  * @param digest 16 bytes over all newest versions; equal on all replicas that have applied the same
- * log position
+ *     log position
  * @param sessionDigest a digest of the write sessions, by which a partition recognizes a client's
- * repeated write. It is also equal at equal positions; empty if the node is of the first release
+ *     repeated write. It is also equal at equal positions; empty if the node is of the first
+ *     release
  */
 public record ReplicaStatus(
     int partition,

@@ -10,8 +10,8 @@ import java.util.List;
  *
  * @param slots the slots for which the answer holds
  * @param time in the first step: the partition has all versions of the failed region up to this
- * time. In the second step: the partition is done, and has written nothing for the cut after this
- * time
+ *     time. In the second step: the partition is done, and has written nothing for the cut after
+ *     this time
  */
 public record CutAnswer(List<SlotRange> slots, HlcTimestamp time) {
   public CutAnswer {

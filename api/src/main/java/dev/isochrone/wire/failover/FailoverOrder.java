@@ -10,12 +10,12 @@ import java.util.Optional;
  *
  * @param heir the new home, in tables that allow it; empty: the nearest region with a copy
  * @param isIsolated the operator's statement that no client reaches the region. Required unless
- * region leases are in force
+ *     region leases are in force
  * @param previewedHeirs if present, the order is refused unless each table gets this heir; a table
- * without an entry must get none
+ *     without an entry must get none
  * @param keepsAll normally the heirs undo the region's writes after the cut, so that no transaction
- * is torn. If true, they undo nothing, and so may keep parts of transactions. If an earlier
- * failover is still undoing writes, that ends too
+ *     is torn. If true, they undo nothing, and so may keep parts of transactions. If an earlier
+ *     failover is still undoing writes, that ends too
  */
 public record FailoverOrder(
     Region region,

@@ -14,11 +14,11 @@ import java.util.Optional;
  *
  * @param tables those with rows in the region; none if it was failed over before the request
  * @param isControllerAnswering whether a controller of the region has just answered; only a dry run
- * asks
+ *     asks
  * @param lease the length of the region leases that fence the region; empty if none are in force
  * @param homeVersion the cluster's home version after the request
  * @param cutWaitsFor says in words what the cut waits for; empty unless the region has an open cut,
- * that is, its heirs have yet to undo its last transactions
+ *     that is, its heirs have yet to undo its last transactions
  */
 public record FailoverPlan(
     Stage stage,

@@ -7,6 +7,6 @@ import java.util.OptionalInt;
  *
  * @param isDryRun whether the controllers only plan the failover, and change nothing
  * @param plannedAt the home version of an earlier dry run. If the region was failed over since,
- * nothing happens
+ *     nothing happens
  */
 public record FailoverRequest(FailoverOrder order, boolean isDryRun, OptionalInt plannedAt) {}

@@ -10,7 +10,7 @@ import java.util.List;
  * <b>in force</b>.
  *
  * @param unaware the nodes that are not yet known to obey the policy. Empty if leases are off, or
- * if the policy is in force
+ *     if the policy is in force
  */
 public record LeaseState(LeasePolicy policy, List<NodeId> unaware) {
   public LeaseState {

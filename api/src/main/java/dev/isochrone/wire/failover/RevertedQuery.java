@@ -11,9 +11,9 @@ import java.util.Set;
  * @param cut the cut that the preview expects, with its time
  * @param tables the ids of the transactional tables that the heir inherits
  * @param applied how far the partition had applied the failed region's changes when the preview
- * surveyed it: the sum of its positions in that region's outboxes. The preview counts the changes
- * beyond these positions as unreceived. If the sum differs by now, the answer is marked as
- * incomplete
+ *     surveyed it: the sum of its positions in that region's outboxes. The preview counts the
+ *     changes beyond these positions as unreceived. If the sum differs by now, the answer is marked
+ *     as incomplete
  */
 public record RevertedQuery(
     Region heir, int partition, Cut cut, Set<Integer> tables, long applied) {

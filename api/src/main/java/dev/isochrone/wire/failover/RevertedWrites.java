@@ -9,9 +9,9 @@ import java.util.Set;
  *
  * @param commits the writes that the partition would revert, by commit and table
  * @param completed the hashes of the commits that span several regions. The heir completes these,
- * so their writes are not lost, whichever partition has counted them
+ *     so their writes are not lost, whichever partition has counted them
  * @param isComplete false if the writes could not all be counted, or if the preview may also count
- * some of them among the writes that the heir has not received
+ *     some of them among the writes that the heir has not received
  */
 public record RevertedWrites(List<CommitWrites> commits, Set<Long> completed, boolean isComplete) {
   public RevertedWrites {

@@ -10,7 +10,7 @@ import java.util.Set;
  * of a failover uses the answer to show what would be lost.
  *
  * @param heirs the heirs, and also the new homes of rows that are still on their way from the
- * region
+ *     region
  */
 public record UnreceivedQuery(int partition, List<Heir> heirs) {
   public UnreceivedQuery {
@@ -22,7 +22,7 @@ public record UnreceivedQuery(int partition, List<Heir> heirs) {
    *
    * @param tables the ids of the tables that it inherits
    * @param positions by the id of each partition of the heir, the position in the asked partition's
-   * outbox of the last change that it has received
+   *     outbox of the last change that it has received
    */
   public record Heir(Region region, Set<Integer> tables, Map<Integer, Long> positions) {
     public Heir {

@@ -66,6 +66,7 @@ public final class OperationClient<Q> {
 
   /** The operations in {@code queue} and {@code unsent} together. */
   private final AtomicInteger unsentCount = new AtomicInteger();
+
   private final Object lock = new Object();
 
   /** The operations that callers have added, until the event loop moves them to {@code unsent}. */
@@ -262,6 +263,7 @@ public final class OperationClient<Q> {
         channels.to(server).newCall(protocol.method(), CallOptions.DEFAULT);
     private final PendingOperations<Pending> unanswered = new PendingOperations<>();
     private boolean isConnected;
+
     /** Whether the stream's first message, which differs from the later ones, has been sent. */
     private boolean isOpened;
 

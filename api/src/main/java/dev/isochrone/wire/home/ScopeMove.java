@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param path names the scope, and the wider scopes that contain it
  * @param homeVersion the home version on which the decision to move is based; empty for the present
- * one
+ *     one
  */
 public record ScopeMove(
     String requestId,

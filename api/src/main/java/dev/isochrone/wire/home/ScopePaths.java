@@ -48,8 +48,10 @@ import java.util.stream.Collectors;
  */
 public final class ScopePaths {
   private final Directory directory;
+
   /** The directory without moved homes, to find the home that the rule alone gives. */
   private final Directory unmoved;
+
   private final TableSpec table;
   private final HomeOverrides tokens;
 

@@ -23,7 +23,7 @@ public sealed interface RelocationOrder {
    * order changes nothing, regions only remove the rows of which they are not holders.
    *
    * @param homes for a rule that maps the values of a column to regions, such as {@code DE} to
-   * eu-west: new values, and values that get another home
+   *     eu-west: new values, and values that get another home
    * @param pinned the next home of a table with one home
    */
   record OfTable(

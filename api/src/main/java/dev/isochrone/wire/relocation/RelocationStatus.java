@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param id 0 for a dry run, and if the cluster has had no relocation
  * @param change describes the change, for people
  * @param isGivenUp the old placement stays: the relocation was cancelled, or a region failed or
- * left before the switch
+ *     left before the switch
  * @param waitsFor the regions that have not finished the stage
  * @param rows empty after the stage COPY
  */
@@ -34,7 +34,7 @@ public record RelocationStatus(
    *
    * @param scope which rows of the table these are, for people, such as {@code value NL}
    * @param from the present home; empty in a multi-master table, and for a new value of the home
-   * column
+   *     column
    * @param to the home after the relocation
    * @param copiedTo the regions that become holders
    * @param forgottenBy the regions that stop being holders

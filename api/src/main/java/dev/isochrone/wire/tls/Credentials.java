@@ -41,7 +41,8 @@ public final class Credentials {
   private TlsIdentity readIdentity(TlsConfig files) throws TlsFileException {
     TlsIdentity identity = TlsIdentity.read(files);
     if (identity.usesEd25519() && !usesEd25519) {
-      throw new TlsFileException(files.cert(), "a change to Ed25519 needs a restart (docs/setup/tls.md)");
+      throw new TlsFileException(
+          files.cert(), "a change to Ed25519 needs a restart (docs/setup/tls.md)");
     }
     return identity;
   }

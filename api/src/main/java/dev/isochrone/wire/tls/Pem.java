@@ -190,7 +190,8 @@ public final class Pem {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
       throw new TlsFileException(
-          file, "there is no such file; create certificates with isochrone cert (docs/setup/tls.md)");
+          file,
+          "there is no such file; create certificates with isochrone cert (docs/setup/tls.md)");
     } catch (TlsFileException e) {
       throw e;
     } catch (IOException e) {

@@ -10,7 +10,7 @@ import java.util.Map;
  * @param roomBytes how much more its disk can take until it counts as full
  * @param storedBytes by partition
  * @param awaitsPeers whether a split or merge would have to wait for a replica or another region,
- * or copy many changes that they lack
+ *     or copy many changes that they lack
  */
 public record NodeUsage(
     double processor,

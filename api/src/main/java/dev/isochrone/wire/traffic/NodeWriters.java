@@ -13,16 +13,16 @@ import java.util.Optional;
  * @param until the node's monotonic clock; the next report begins there
  * @param isComplete whether the report covers all the time since the last one
  * @param isLagging whether the changes of another region reach the node late, so that a move would
- * pause writes for long
+ *     pause writes for long
  */
 public record NodeWriters(long until, boolean isComplete, List<Writes> writes, boolean isLagging) {
   /**
    * Rows that move together, with the home and home epoch that they had when they were written.
    *
    * @param path names the rows by hashes: a partition key, a value of the home column, or all rows
-   * that the table's home rule gives to a region
+   *     that the table's home rule gives to a region
    * @param isTenant whether they are a row of SQL with those that inherit its home. Only a node can
-   * move these
+   *     move these
    */
   public record Rows(int tableId, ScopePath path, Region home, int epoch, boolean isTenant) {}
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tries each cell of docs/sql/features.md. {@code -Dcells=REGEX} tries some, such as {@code feed_.*}.
+ * Tries each cell of docs/sql/features.md. {@code -Dcells=REGEX} tries some, such as {@code
+ * feed_.*}.
  */
 @Tag("full")
 class FeaturesPageTest {

@@ -15,7 +15,8 @@ class CommandsPageTest {
     Files.writeString(asItShouldBe, CommandsPage.text());
 
     assertThat(root.resolve("docs/reference/commands.md"))
-        .as("docs/reference/commands.md; the page as it should be is chaos/target/commands.md: copy it")
+        .as(
+            "docs/reference/commands.md; the page as it should be is chaos/target/commands.md: copy it")
         .hasSameTextualContentAs(asItShouldBe);
   }
 }

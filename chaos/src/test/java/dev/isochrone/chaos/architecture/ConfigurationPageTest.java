@@ -45,9 +45,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Compares docs/reference/configuration.md with the records of the configuration files. The page must list
- * each key with its default, and the environment variable that the page's rule gives must have the
- * same effect as the key.
+ * Compares docs/reference/configuration.md with the records of the configuration files. The page
+ * must list each key with its default, and the environment variable that the page's rule gives must
+ * have the same effect as the key.
  */
 @Tag("ci")
 class ConfigurationPageTest {

@@ -18,8 +18,11 @@ final class Documents {
   private static final Pattern MANUAL_PATH =
       Pattern.compile("(?<![\\w/-])docs/[\\w/-]+\\.(?:md|yaml|json|java)\\b(?:#[\\w-]+)?");
 
-  /** The abbreviation or the folder of decision records. The brackets keep this file free of both. */
-  private static final Pattern DECISION_RECORD = Pattern.compile("\\bA[D]Rs?\\b|\\ba[d]r/|/a[d]r\\b");
+  /**
+   * The abbreviation or the folder of decision records. The brackets keep this file free of both.
+   */
+  private static final Pattern DECISION_RECORD =
+      Pattern.compile("\\bA[D]Rs?\\b|\\ba[d]r/|/a[d]r\\b");
 
   /** Hosts of package registries, written so that this file does not match itself. */
   private static final Pattern REGISTRY =

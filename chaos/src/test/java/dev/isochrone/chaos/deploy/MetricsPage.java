@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The metrics that docs/operating/metrics.md lists. Other tests compare this page with the servers' metrics.
+ * The metrics that docs/operating/metrics.md lists. Other tests compare this page with the servers'
+ * metrics.
  *
  * @param labels the labels of each Isochrone metric
  * @param text the whole page, which also names JVM metrics, and errors.md, which contains the

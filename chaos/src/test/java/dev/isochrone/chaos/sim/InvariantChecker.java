@@ -24,9 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks the invariants of docs/ARCHITECTURE.md at every entry that any replica
- * applies. Stores the changes of each partition as they were first seen, for {@link
- * OutcomeChecker}.
+ * Checks the invariants of docs/ARCHITECTURE.md at every entry that any replica applies. Stores the
+ * changes of each partition as they were first seen, for {@link OutcomeChecker}.
  */
 final class InvariantChecker {
   private static final int SLICE_BYTES = 1 << 20;

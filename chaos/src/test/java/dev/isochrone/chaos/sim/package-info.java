@@ -6,9 +6,8 @@
  *
  * <p>A {@code SimulatedCluster} is built for a {@code Scenario}. A {@code FaultInjector} injects
  * faults while {@code SimulatedClients} write and read, and an {@code InvariantChecker} checks the
- * invariants of docs/ARCHITECTURE.md at every applied entry. Then all faults end, and
- * an {@code OutcomeChecker} checks the outcome of every operation. The same seed gives the same
- * trace.
+ * invariants of docs/ARCHITECTURE.md at every applied entry. Then all faults end, and an {@code
+ * OutcomeChecker} checks the outcome of every operation. The same seed gives the same trace.
  */
 @NullMarked
 package dev.isochrone.chaos.sim;

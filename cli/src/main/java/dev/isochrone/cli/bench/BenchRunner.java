@@ -121,7 +121,7 @@ final class BenchRunner implements AutoCloseable {
    * workload, and a short run that lets the queues settle precedes each level. Neither counts.
    *
    * @param started the workloads that have their own tables and threads, which the caller has
-   * started
+   *     started
    */
   List<WorkloadResult> run(BenchPlan plan, RequestFactory.Started started)
       throws InterruptedException {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClosedLoop {
   private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
   /** The significant digits with which latencies are recorded. */
   private static final int DIGITS = 3;
 

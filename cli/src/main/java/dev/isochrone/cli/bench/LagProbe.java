@@ -40,7 +40,7 @@ final class LagProbe {
    * The lags of one run.
    *
    * @param unseen the number of writes that did not show in time; {@code millis} has them with the
-   * time after which the probe gave up
+   *     time after which the probe gave up
    */
   record Lags(Histogram millis, long unseen) {}
 

@@ -127,8 +127,10 @@ final class KafkaSink implements AutoCloseable {
   private final PhysicalClock clock;
   private final Properties settings = new Properties();
   private @Nullable Producer<String, String> producer;
+
   /** Whether a producer was ever created, so that a later failure is no fault of the settings. */
   private boolean hasValidSettings;
+
   private boolean isFenced;
   private TimeLimit nextRefresh = TimeLimit.in(REFRESH_PAUSE, Ticker.system());
 
@@ -224,7 +226,7 @@ final class KafkaSink implements AutoCloseable {
    *
    * @param omitted which rows of each change are reduced to their key, to make the record smaller
    * @return false if a record is too large. The transaction is aborted, and the sink stays
-   * connected
+   *     connected
    */
   boolean send(List<RowChange> changes, Omitted omitted)
       throws RefusedException, InputException, InterruptedException {

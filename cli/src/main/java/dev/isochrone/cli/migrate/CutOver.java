@@ -27,10 +27,12 @@ final class CutOver {
 
   /** The pause may begin once a catch-up takes less than this. */
   private static final Duration SHORT_ROUND = Duration.ofSeconds(1);
+
   /**
    * The pause may also begin if catch-ups take less than this, and have stopped getting shorter.
    */
   private static final Duration ROUND_MAX = Duration.ofSeconds(4);
+
   private static final Duration WRITER_WAIT_MAX = Duration.ofSeconds(4);
   private static final Duration TARGET_SILENCE_MAX = Duration.ofSeconds(15);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
@@ -95,7 +97,7 @@ final class CutOver {
    * failure, a kill or {@link #PAUSE_MAX}, the source takes writes again.
    *
    * @param catalogVersion the source's catalog version from before the comparison, to notice DDL
-   * since then
+   *     since then
    */
   void run(String catalogVersion) throws SQLException, InputException, InterruptedException {
     target.setTimeout(TARGET_SILENCE_MAX);

@@ -59,11 +59,13 @@ final class Migration {
    * another run has abandoned it.
    */
   private boolean hasSeenMigration;
+
   /**
    * How many cut-overs this run has begun. Each pauses the application's writes, so their number is
    * limited.
    */
   private int pauses;
+
   /**
    * The digest of the source's catalog at the last check of its schema. While it is unchanged,
    * {@code checkSchema} need not run {@code pg_dump} again.

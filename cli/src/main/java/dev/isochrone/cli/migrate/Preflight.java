@@ -38,7 +38,7 @@ final class Preflight {
    * Runs all checks. It takes new connections, which the caller closes afterwards.
    *
    * @param libpq the environment variables, such as {@code PGHOST}, with which {@code pg_dump}
-   * finds the source
+   *     finds the source
    * @param leftOut the schemas that are not migrated
    */
   static List<Finding> run(

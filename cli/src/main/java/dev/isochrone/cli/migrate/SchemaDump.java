@@ -58,7 +58,7 @@ record SchemaDump(List<Step> steps) {
    * Runs {@code pg_dump}.
    *
    * @param libpq the environment variables, such as {@code PGHOST}, that name the source. Unlike
-   * arguments, other users can't read them
+   *     arguments, other users can't read them
    * @param leftOut the schemas that are not dumped
    */
   static SchemaDump read(Map<String, String> libpq, List<String> leftOut) throws IOException {

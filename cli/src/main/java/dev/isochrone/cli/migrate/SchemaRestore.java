@@ -27,6 +27,7 @@ final class SchemaRestore {
   private static final Pattern OPTIONAL =
       Pattern.compile(
           "CREATE (INDEX|STATISTICS|EXTENSION|EVENT TRIGGER) |CREATE FUNCTION .* RETURNS event_trigger|COMMENT |GRANT |ALTER (INDEX|STATISTICS|EVENT TRIGGER) ");
+
   private static final Pattern OWNER = Pattern.compile("ALTER .* OWNER TO (\\w+|\".*\")");
   private static final Pattern MISSING_ROLE = Pattern.compile("(role \".*\") does not exist");
 

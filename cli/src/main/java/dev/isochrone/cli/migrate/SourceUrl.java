@@ -60,7 +60,7 @@ final class SourceUrl {
    * Parses an address.
    *
    * @param leftOut the schemas that the user excludes from the migration. Each connection has them
-   * in a setting, where queries of the source's catalog can read them
+   *     in a setting, where queries of the source's catalog can read them
    */
   SourceUrl(String url, Map<String, String> environment, List<String> leftOut)
       throws InputException {

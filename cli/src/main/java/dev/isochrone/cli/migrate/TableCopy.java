@@ -43,7 +43,7 @@ record TableCopy(Source source, Target target, Progress progress) {
         throws SQLException, InputException, InterruptedException {
       if (hasFailed) {
         return;
-      // A table with a single chunk needs no second way.
+        // A table with a single chunk needs no second way.
       } else if (isLast && copy == null) {
         writeOnce(table, chunk);
         return;

@@ -38,8 +38,10 @@ final class Target implements AutoCloseable {
   private final Jdbc.Connector connector;
   private Connection connection;
   private Checkpoint checkpoint = new Checkpoint(0, 0);
+
   /** The random id of this run, which {@code claim()} draws; the first part of each token. */
   private String claim = "";
+
   private long commits;
   private boolean isInTransaction;
 

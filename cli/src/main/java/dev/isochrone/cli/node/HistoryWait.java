@@ -29,7 +29,7 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
    * running node nor the permission {@code monitor}.
    *
    * @throws RefusedException the node has answered and then fell silent, or has got partitions
-   * again
+   *     again
    */
   boolean await() throws RefusedException, InterruptedException {
     int answers = 0;

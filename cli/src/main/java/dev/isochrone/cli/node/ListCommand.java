@@ -36,7 +36,7 @@ public final class ListCommand extends ClientCommand {
    * A node, with the moves of partitions to and from it.
    *
    * @param place has the partitions that the node stores now, and as its {@code target} those that
-   * it shall store once all moves have ended
+   *     it shall store once all moves have ended
    * @param arrival how far the node is with receiving its new partitions
    */
   private record Row(Region region, NodeReport.Place place, Arrival arrival) {

@@ -3,7 +3,6 @@ package dev.isochrone.cli.server;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
-import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.cli.command.TlsOptions;
 import dev.isochrone.cli.output.CommandOutput;

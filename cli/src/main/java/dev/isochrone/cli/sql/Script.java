@@ -23,10 +23,13 @@ final class Script {
   private static final Pattern ESCAPE_OR_QUOTE = Pattern.compile("\\\\.|''|'");
 
   private final BufferedReader in;
+
   /** The text of the statement so far. */
   private final StringBuilder statement = new StringBuilder();
+
   /** The input line that is being read. Its text before {@code position} is consumed. */
   private String line = "";
+
   private int position;
 
   Script(Reader in) {

@@ -81,7 +81,7 @@ final class SubjectCreateCommand extends ClientCommand {
    * The rows of one {@code --rows}.
    *
    * @param hasStrongScan whether the range is a single partition key of a table with homes, so that
-   * a strong scan can read it
+   *     a strong scan can read it
    */
   private record Rows(Table table, ScanRange range, SubjectScope scope, boolean hasStrongScan) {}
 

@@ -24,6 +24,7 @@ final class BlockSender implements ImportRunner.RowSender {
 
   private final Table table;
   private final List<RowWrite> rows = new ArrayList<>();
+
   /** Completes at the next flush, with the pending answer of each collected row. */
   private CompletableFuture<Map<KeyForm, CompletableFuture<WriteAnswer>>> sent =
       new CompletableFuture<>();

@@ -224,7 +224,7 @@ public final class ImportCommand extends ClientCommand {
    * Writes the rows, ends the load if there is one, and prints the summary.
    *
    * @param blocksWait whether a block, which is several rows in one request, would wait for the row
-   * locks of transactions. The rows are then sent one by one
+   *     locks of transactions. The rows are then sent one by one
    */
   private ExitCode importRows(
       Table target,

@@ -114,7 +114,9 @@ class DirectoryRestoreTest {
   void restore_badArguments_namesTheCause() {
     assertRefused("directory restore world.yaml", "--yes");
     assertRefused("directory restore --cluster world --dry-run", "--controller");
-    assertRefused("directory restore --cluster world --controller a:1 --region EU --dry-run", "--region EU: not a region name");
+    assertRefused(
+        "directory restore --cluster world --controller a:1 --region EU --dry-run",
+        "--region EU: not a region name");
     assertRefused(
         "directory restore world.yaml --cluster world --controller a:1 --dry-run", "either");
     assertRefused(

@@ -11,9 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds nodes that still apply a backlog. A restarted node answers long before it is done, but
- * does not stand for election until then, because a leader must apply its log before it serves.
- * Pure.
+ * Finds nodes that still apply a backlog. A restarted node answers long before it is done, but does
+ * not stand for election until then, because a leader must apply its log before it serves. Pure.
  */
 public final class Backlogs {
   /** Under load a follower is always a little behind, and nodes answer at different times. */

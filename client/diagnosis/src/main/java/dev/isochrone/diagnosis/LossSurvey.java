@@ -167,7 +167,7 @@ final class LossSurvey {
    * How far one partition of an heir is behind the region.
    *
    * @param isCut whether a failover would have a cut, at which the heirs also undo what they have
-   * of later transactions. The age of the region's resolved timestamp then counts too
+   *     of later transactions. The age of the region's resolved timestamp then counts too
    */
   private Optional<Duration> lag(ReplicaReport heir, boolean isCut) {
     return heir.replica().arrived().stream()

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
  * Nodes count a row for the region that wrote it last, also if it has moved since.
  *
  * @param byRegion row counts by region. A region is missing if one of its partitions has no leader
- * that responded; followers are not used, because they may not have replayed their logs
+ *     that responded; followers are not used, because they may not have replayed their logs
  * @param ofRemoved by table, the rows whose newest version is of a removed or failed-over region;
- * nodes don't count them by their new homes
+ *     nodes don't count them by their new homes
  */
 public record RowCounts(
     Directory directory,

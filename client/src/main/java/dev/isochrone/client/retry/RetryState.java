@@ -39,16 +39,22 @@ public final class RetryState {
 
   /** The servers that can answer, in order of preference. */
   private List<Endpoint> candidates;
+
   /** The index of the candidate that was chosen last. A redirect does not change it. */
   private int position;
+
   /** The server of the latest attempt. After a redirect, it need not be a candidate. */
   private Endpoint endpoint;
+
   private final Set<NodeId> triedThisRound = new HashSet<>();
   private int redirectsThisRound;
   private int pauses;
+
   /** Whether this request has asked for a refresh of the directory since its home last changed. */
   private boolean directoryRefreshed;
+
   private boolean sessionRenewed;
+
   /** The refusal of the first attempt that may have taken effect; null if none may have. */
   private @Nullable Refusal unknown;
 

@@ -43,6 +43,7 @@ public final class Balancer {
   private final int client;
   private final Map<NodeId, NodeHealth> nodes = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
+
   /**
    * Limits the hedges like a token bucket: each get adds 1, and a hedge costs {@code
    * GETS_PER_HEDGE}.

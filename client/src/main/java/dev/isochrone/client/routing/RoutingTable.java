@@ -39,8 +39,10 @@ public final class RoutingTable {
   private final Directory directory;
   private final Map<TableName, TableSpec> tables;
   private final Map<Region, RegionReplicas> regions = new LinkedHashMap<>();
+
   /** For each home, all regions in the order in which they are asked for its rows. */
   private final Map<Region, List<RegionReplicas>> nearestFirst = new HashMap<>();
+
   private final Map<NodeId, RegionEntry> regionsOfNodes = new HashMap<>();
   private final Region localRegion;
   private final Set<Region> avoided;

@@ -18,11 +18,11 @@ import java.util.Optional;
  * a set of <b>elements</b>, each a value with its field and the stamp of its write.
  *
  * @param type counter, set, maximum or minimum; empty for a <b>plain</b> field, whose last write
- * wins
+ *     wins
  * @param isFallback whether this is the fallback of the plain field with this name: a copy of its
- * value that counts only while that field has no element. In a table of SQL, each write repeats the
- * plain fields as fallbacks. Otherwise an update that is concurrent with a deletion would leave a
- * row with only the updated columns; see {@link Edit}
+ *     value that counts only while that field has no element. In a table of SQL, each write repeats
+ *     the plain fields as fallbacks. Otherwise an update that is concurrent with a deletion would
+ *     leave a row with only the updated columns; see {@link Edit}
  */
 record Field(String name, Optional<MergeType> type, boolean isFallback) {
   private static final int FALLBACK = 0x80;

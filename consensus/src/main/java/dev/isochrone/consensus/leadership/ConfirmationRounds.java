@@ -69,15 +69,19 @@ public final class ConfirmationRounds<W> {
 
   private final Supplier<Membership> newestMembers;
   private final int waitersMax;
+
   /** The members that the running round has asked, and that have not answered yet. */
   private final Set<MemberId> awaited = new HashSet<>();
+
   /** The members that the running round asks only if the first ones are slow or behind. */
   private final Set<MemberId> unasked = new TreeSet<>();
+
   /**
    * The members that have reported the leader's term in the running round. Between rounds, it keeps
    * those of the last round, which the next round asks first.
    */
   private final Set<MemberId> agreeing = new HashSet<>();
+
   private Membership members = Membership.of(Set.of());
   private long term = NOT_LEADING;
   private long round;
@@ -155,9 +159,9 @@ public final class ConfirmationRounds<W> {
     } else if (reportedTerm < term && !unasked.isEmpty()) {
       // This member is behind and does not count for the majority, so ask the others now.
       askRest(actions);
-    // All asked members have answered, and those that agree are no majority. No member is left to
-    // ask here: the first ones were a majority, so one of them was behind, and that has made the
-    // branch above ask the rest.
+      // All asked members have answered, and those that agree are no majority. No member is left to
+      // ask here: the first ones were a majority, so one of them was behind, and that has made the
+      // branch above ask the rest.
     } else if (awaited.isEmpty()) {
       finishRound(Confirmation.NOT_CONFIRMED, actions);
     }

@@ -35,6 +35,7 @@ public final class MemberMover {
 
   /** The target for which the last step was started. */
   private Set<MemberId> stepTarget = Set.of();
+
   /** The member that the last step adds; empty for other steps. */
   private Optional<MemberId> joining = Optional.empty();
 
@@ -71,7 +72,7 @@ public final class MemberMover {
    * step is made while a follower that stays is still fetching a part of its state.
    *
    * @param isIncomplete whether a member still fetches a part of its state; asked about the
-   * followers that stay and answer; may block
+   *     followers that stay and answer; may block
    * @return whether the group has these members and all of them answer
    */
   public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
@@ -183,10 +184,11 @@ public final class MemberMover {
   /**
    * Resigns if the running step may never end, because Ratis has no other way to cancel it.
    * Resigning costs an election, so the leader does it only in two cases:
+   *
    * <ul>
-   * <li>The joining member has been silent for so long that it counts as dead.
-   * <li>The target has changed since the step began, and either the joining member is no longer
-   * wanted or some member is silent.
+   *   <li>The joining member has been silent for so long that it counts as dead.
+   *   <li>The target has changed since the step began, and either the joining member is no longer
+   *       wanted or some member is silent.
    * </ul>
    */
   private void resignIfStuck(Group<?> group, Set<MemberId> target) {

@@ -32,7 +32,7 @@ sealed interface MemberStep {
    * @param answering those that answered recently, the leader included
    * @param silent those that the leader is in contact with, but that did not answer recently
    * @param latecomers those that this leader has added or found silent, the most recent one last.
-   * They may still be applying what they have missed
+   *     They may still be applying what they have missed
    */
   record View(
       MemberId leader,
@@ -43,15 +43,16 @@ sealed interface MemberStep {
 
   /**
    * Chooses the next step towards the target, by these rules:
+   *
    * <ul>
-   * <li>A new member joins before an old one leaves.
-   * <li>But if the old member is silent, and the group has three or more members, the old member
-   * leaves first: with four members, three would have to answer. {@link MemberMover} delays that
-   * step until the new member is ready.
-   * <li>No member leaves while a member that stays is silent.
-   * <li>A leader that is not in the target hands over its leadership before it removes a member. It
-   * chooses a latecomer only if no other member can lead, because a leader serves only once it has
-   * applied its whole log.
+   *   <li>A new member joins before an old one leaves.
+   *   <li>But if the old member is silent, and the group has three or more members, the old member
+   *       leaves first: with four members, three would have to answer. {@link MemberMover} delays
+   *       that step until the new member is ready.
+   *   <li>No member leaves while a member that stays is silent.
+   *   <li>A leader that is not in the target hands over its leadership before it removes a member.
+   *       It chooses a latecomer only if no other member can lead, because a leader serves only
+   *       once it has applied its whole log.
    * </ul>
    */
   static MemberStep next(View group, Set<MemberId> target) {

@@ -132,8 +132,8 @@ final class CutLogGuard implements ServerInterceptor {
    * for a vote arrives.
    *
    * @throws IOException if the answer must not count, because this member may not lead yet. The
-   * answer is not turned into a refused vote, because Ratis would then end the round before the
-   * slowest member has answered, and this member would not learn where that member's log ends
+   *     answer is not turned into a refused vote, because Ratis would then end the round before the
+   *     slowest member has answered, and this member would not learn where that member's log ends
    */
   void onAnswer(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException {
     CutLog log = logs.get(group(request));

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Intercepts this member's outgoing requests for votes:
+ *
  * <ul>
- * <li>It holds back the pre-votes of a member that is still applying its log.
- * <li>It tells the member if an answer dismisses it, that is, says that the group does not include
- * it.
- * <li>It passes all other answers to {@link CutLogGuard}. That guard discards them while this
- * member may not lead, because a damaged end of its log was cut off.
+ *   <li>It holds back the pre-votes of a member that is still applying its log.
+ *   <li>It tells the member if an answer dismisses it, that is, says that the group does not
+ *       include it.
+ *   <li>It passes all other answers to {@link CutLogGuard}. That guard discards them while this
+ *       member may not lead, because a damaged end of its log was cut off.
  * </ul>
  *
  * <p>It is a dynamic proxy around Ratis' transport, because that is a final class without

@@ -27,12 +27,13 @@ import org.slf4j.LoggerFactory;
  * directory.
  *
  * <p>The class covers three events in the life of a member:
+ *
  * <ul>
- * <li>A <i>founding</i>: a log is divided, and a new group continues the former one with a copy of
- * its entries.
- * <li>A start, which first checks that the log fits the state ({@link #prepare}).
- * <li>Leaving the group. The member deletes its log, but keeps its votes and notes where the log
- * ended. If it joins again, it must not vote for a candidate that lacks the deleted entries.
+ *   <li>A <i>founding</i>: a log is divided, and a new group continues the former one with a copy
+ *       of its entries.
+ *   <li>A start, which first checks that the log fits the state ({@link #prepare}).
+ *   <li>Leaving the group. The member deletes its log, but keeps its votes and notes where the log
+ *       ended. If it joins again, it must not vote for a candidate that lacks the deleted entries.
  * </ul>
  *
  * <p>To <i>cut</i> a log is to shorten it because its end is torn or damaged. The member may then
@@ -85,7 +86,7 @@ record GroupFiles(Path directory, GroupId id) {
    * replayed from a checkpoint.
    *
    * @throws IOException also if Ratis renamed or deleted a file of the former group meanwhile. Then
-   * this can be repeated
+   *     this can be repeated
    */
   void found(GroupFiles former, LogPosition end) throws IOException {
     if (hasVotes()) {
@@ -140,7 +141,7 @@ record GroupFiles(Path directory, GroupId id) {
    *
    * @param founders the members that count until the log has stored a change of members
    * @return the shelf of the log. All segments that connect to the log are back under Ratis' names,
-   * so the shelf has only those before a purged part
+   *     so the shelf has only those before a purged part
    * @throws LogLostException if there is a state, but its log is missing or begins after it
    * @throws LogDamagedException if the log needs a {@link #repair}
    */

@@ -48,6 +48,7 @@ final class GroupGate implements ServerInterceptor {
 
   private final Map<ByteString, LeaseHold> groups = new ConcurrentHashMap<>();
   private final Set<ByteString> starting = ConcurrentHashMap.newKeySet();
+
   /** How long a vote is held back after a leader's request. */
   private final Duration lease;
 
@@ -106,6 +107,7 @@ final class GroupGate implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(next.startCall(answeringCall, headers)) {
       /** The group of the last message; null if the message names none. */
       private @Nullable ByteString group;
+
       private @Nullable RequestVoteRequestProto vote;
       private boolean isRejected;
 

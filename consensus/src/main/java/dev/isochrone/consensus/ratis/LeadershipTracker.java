@@ -6,16 +6,18 @@ package dev.isochrone.consensus.ratis;
  * applies entries and loss on any other thread, so one can overtake the other.
  *
  * <p>A term normally passes through {@code onElected}, {@code tryAnnounce} when Ratis is ready,
- * {@code startServing} just before the state machine is told, {@code onLost}, and {@code takeLostTerm}.
- * But {@code onLost} can come at any point after the first.
+ * {@code startServing} just before the state machine is told, {@code onLost}, and {@code
+ * takeLostTerm}. But {@code onLost} can come at any point after the first.
  *
  * <p>Thread-safe. {@link #tryAnnounce} and {@link #takeLostTerm} must be called under the lock of
  * the state machine.
  */
 final class LeadershipTracker {
   private long electedTerm;
+
   /** The latest term whose leadership this member has lost. */
   private long lostUpTo;
+
   private long announcedTerm; // the term reported to the state machine as led; 0 if there is none
   private boolean serving;
 

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * first, and segments are removed from the end.
  *
  * @param log the directory of the segments, none of which is hidden from Ratis on the {@link
- * LogShelf}
+ *     LogShelf}
  */
 record LogRepair(Path log) {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
@@ -73,7 +73,7 @@ record LogRepair(Path log) {
     List<LogSegmentReader> segments = LogSegmentReader.list(log);
     if (segments.isEmpty()) {
       return Optional.empty();
-    // The log begins after a gap: neither the state nor the log has the entries between them.
+      // The log begins after a gap: neither the state nor the log has the entries between them.
     } else if (segments.get(0).from() > durable + 1) {
       return Optional.of(new Damage(0, Cause.DAMAGED, "the state before " + log + " is lost"));
     }

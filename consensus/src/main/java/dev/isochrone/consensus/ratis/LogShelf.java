@@ -82,7 +82,7 @@ final class LogShelf {
    * is. Ratis must not be using the log.
    *
    * @param keptBytes how much of the log before the index stays with Ratis. Segments are kept from
-   * the newest one backwards until they have at least this size
+   *     the newest one backwards until they have at least this size
    */
   synchronized void shelveBefore(long index, long keptBytes) throws IOException {
     List<LogSegmentReader> before =

@@ -27,21 +27,21 @@ import org.jspecify.annotations.Nullable;
  * exactly which entries are on this member's disk. Ratis 3.3.1 does not ensure this:
  *
  * <ul>
- * <li>It acknowledges repeated entries immediately, even if their first write has not reached the
- * disk. This interceptor never reports more than was flushed.
- * <li>After a reconnect, the leader no longer knows what it had sent, and answers to heartbeats
- * contain no match index. The leader would learn that those entries have arrived only when it sends
- * further ones. So a leader that waits for them to commit before it appends more could block
- * forever. This interceptor answers a heartbeat with the index of the heartbeat's previous entry,
- * which implies all entries before it.
- * <li>A leader that knows nothing about the member starts with its first entry. If that entry is
- * purged, the leader asks the member to install a state. This interceptor reports what the member
- * has, and the leader continues from there.
- * <li>A leader asks each new member to install a state, even if the leader's log has all entries.
- * Then this interceptor reports that nothing is missing, and the member receives the entries.
- * <li>During an install, a leader stops repeating its request to install if the member reports a
- * long log. This interceptor then reports only committed entries, because {@link AnnouncedMembers}
- * needs the further requests.
+ *   <li>It acknowledges repeated entries immediately, even if their first write has not reached the
+ *       disk. This interceptor never reports more than was flushed.
+ *   <li>After a reconnect, the leader no longer knows what it had sent, and answers to heartbeats
+ *       contain no match index. The leader would learn that those entries have arrived only when it
+ *       sends further ones. So a leader that waits for them to commit before it appends more could
+ *       block forever. This interceptor answers a heartbeat with the index of the heartbeat's
+ *       previous entry, which implies all entries before it.
+ *   <li>A leader that knows nothing about the member starts with its first entry. If that entry is
+ *       purged, the leader asks the member to install a state. This interceptor reports what the
+ *       member has, and the leader continues from there.
+ *   <li>A leader asks each new member to install a state, even if the leader's log has all entries.
+ *       Then this interceptor reports that nothing is missing, and the member receives the entries.
+ *   <li>During an install, a leader stops repeating its request to install if the member reports a
+ *       long log. This interceptor then reports only committed entries, because {@link
+ *       AnnouncedMembers} needs the further requests.
  * </ul>
  *
  * <p>Thread-safe.

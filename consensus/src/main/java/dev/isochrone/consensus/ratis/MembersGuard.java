@@ -31,11 +31,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * them.
  *
  * <p>Ratis 3.3.1 keeps the changes in a map by index, beside the log, and that map forgets:
+ *
  * <ul>
- * <li>the changes in a request that also replaces entries of a former leader;
- * <li>the changes that follow the entries of a repeated request;
- * <li>the members that came with a state, if the leader named them at a later index;
- * <li>all later changes, if a request to install a state is delayed, or from a deposed leader.
+ *   <li>the changes in a request that also replaces entries of a former leader;
+ *   <li>the changes that follow the entries of a repeated request;
+ *   <li>the members that came with a state, if the leader named them at a later index;
+ *   <li>all later changes, if a request to install a state is delayed, or from a deposed leader.
  * </ul>
  *
  * <p>For the first two cases, the guard refills the map from the log after the append. For the

@@ -42,11 +42,11 @@ public record RatisConfig(
    *
    * @param keys this node's certificate and key
    * @param nodes accepts the certificates of other nodes. Every accepted caller can change the
-   * groups.
+   *     groups.
    * @param revocation returns, for the session of a finished handshake, a cheap test of whether the
-   * other side's certificate is revoked by now
+   *     other side's certificate is revoked by now
    * @param usesEd25519 selects the JDK's engine, because BoringSSL accepts no handshake with such a
-   * key
+   *     key
    */
   public record Tls(
       KeyManager keys,

@@ -74,8 +74,10 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
   private final GroupConfig config;
   private final RaftServer server;
   private final Path logDirectory;
+
   /** Removes this member from the Ratis server. */
   private final Closeable leave;
+
   private final MemberChanges memberChanges;
   private final LeadershipConfirmer leadershipConfirmer;
   private final PendingProposals<P> pendingProposals;

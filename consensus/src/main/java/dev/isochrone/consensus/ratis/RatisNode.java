@@ -79,21 +79,25 @@ public final class RatisNode implements AutoCloseable {
   private final Path groupsDirectory;
   private final Map<RaftGroupId, StateMachine> machines = new ConcurrentHashMap<>();
   private final RaftServer server;
+
   /**
    * Passes the requests of other members to a group one at a time, and rejects those of leaders
    * while the group is starting.
    */
   private final GroupGate gate;
+
   /**
    * Restricts the votes of a member whose damaged log was shortened ("cut"), and which may
    * therefore lack entries that it has acknowledged. This is unrelated to the cut of a failover.
    */
   private final CutLogGuard cutLogs = new CutLogGuard();
+
   /**
    * Lets a member vote that was away while its group began or changed. Raft allows these votes, but
    * Ratis withholds them.
    */
   private final VoteGuard votes = new VoteGuard();
+
   private final ExecutorService callExecutor;
   private final Optional<RaftTls> tls;
   private final PeerProbe probe;
@@ -101,10 +105,12 @@ public final class RatisNode implements AutoCloseable {
   private final ClientId administrator = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final Map<GroupId, RatisGroup<?>> groups = new ConcurrentHashMap<>();
+
   /**
    * Hides old segments of the logs from Ratis, which would otherwise read them all at each start.
    */
   private final LogShelves shelves = new LogShelves();
+
   private final SegmentSizes segmentSizes;
 
   private RatisNode(
@@ -307,7 +313,7 @@ public final class RatisNode implements AutoCloseable {
    * can't start on this disk.
    *
    * @throws LogLostException if the votes are lost, or if the state is lost and the group has no
-   * other member
+   *     other member
    */
   public void repair(GroupId id, List<Member> members, ReplicatedStateMachine<?> state)
       throws IOException {

@@ -70,8 +70,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private volatile long keptEntriesMax;
 
   private final PurgeSteps purgeSteps = new PurgeSteps();
+
   /** Whether the last step of a purge has left more to purge. */
   private volatile boolean isPurging;
+
   private volatile boolean isRejoining;
   private volatile boolean isRejectedByLeader;
   private volatile RaftServer.@Nullable Division division;

@@ -54,12 +54,17 @@ final class SerializedStateMachine<P extends Proposal> {
 
   private final LeadershipTracker leadershipTracker = new LeadershipTracker();
   private final ThreadPoolExecutor executor;
+
   /** Whether a task that reports a loss of leadership is queued already. */
   private final AtomicBoolean isLossPending = new AtomicBoolean();
+
   private final AtomicBoolean isFailureReported = new AtomicBoolean();
+
   /** Whether this process is closing the member, so that a stop is expected. */
   private volatile boolean closeRequested;
+
   private volatile boolean installing;
+
   /** The first error that has stopped the member; null if there was none. */
   private volatile @Nullable Throwable failure;
 

@@ -33,13 +33,14 @@ import org.apache.ratis.util.LifeCycle;
  * them:
  *
  * <ul>
- * <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So this guard
- * removes from the answer that the log is empty. That is safe, because lost disks are refused
- * before they join a group.
- * <li>A member does not vote if its own log lacks the entry that admitted it or the candidate. This
- * guard then votes in its place by Raft's rules, which don't consult the voter's list of members.
- * <li>A member that restarts while it is being admitted does not stand for election, although it
- * may have the only log that the others can elect. This guard lets it stand.
+ *   <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So this guard
+ *       removes from the answer that the log is empty. That is safe, because lost disks are refused
+ *       before they join a group.
+ *   <li>A member does not vote if its own log lacks the entry that admitted it or the candidate.
+ *       This guard then votes in its place by Raft's rules, which don't consult the voter's list of
+ *       members.
+ *   <li>A member that restarts while it is being admitted does not stand for election, although it
+ *       may have the only log that the others can elect. This guard lets it stand.
  * </ul>
  *
  * <p>A member that has left the group and deleted its log votes only for a log with the deleted
@@ -81,9 +82,9 @@ final class VoteGuard implements ServerInterceptor {
    * This node's member of one group.
    *
    * @param deleted the last entry of the log that the member deleted when it left the group; the
-   * start of the log if it misses no such entries. It matters until the group has accepted the
-   * member again, because a former member with a shorter log could ask for its vote. The index is
-   * {@link #ENDLESS} if only the term is known
+   *     start of the log if it misses no such entries. It matters until the group has accepted the
+   *     member again, because a former member with a shorter log could ask for its vote. The index
+   *     is {@link #ENDLESS} if only the term is known
    */
   private record Voter(RaftServer.Division self, GroupFiles files, TermIndex deleted) {
     static Voter of(RaftServer.Division self, GroupFiles files) throws IOException {

@@ -50,7 +50,7 @@ public final class SharedEntry implements Proposal {
    * Creates an entry with proposals.
    *
    * @param isPlain whether the entry is just the bytes of its only part, without a section around
-   * them. That is for a log whose only state machine is the one that founded it
+   *     them. That is for a log whose only state machine is the one that founded it
    */
   SharedEntry(List<Part<?>> parts, boolean isPlain) {
     this.isPlain = isPlain;

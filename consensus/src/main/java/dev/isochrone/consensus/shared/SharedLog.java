@@ -74,6 +74,7 @@ public final class SharedLog {
 
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // guarded by this
   private int inFlight; // guarded by this
+
   /**
    * The entry from {@code leave} until it is proposed, which happens before any waiting proposal.
    */
@@ -360,10 +361,10 @@ public final class SharedLog {
    * conditions:
    *
    * <ul>
-   * <li>No earlier proposal in the queue is for one of its state machines. An entry has at most one
-   * part of each state machine, because a state machine's positions must grow.
-   * <li>It fits into the rest of the entry.
-   * <li>It does not separate the sections of one proposal object; see {@code mayFollow}.
+   *   <li>No earlier proposal in the queue is for one of its state machines. An entry has at most
+   *       one part of each state machine, because a state machine's positions must grow.
+   *   <li>It fits into the rest of the entry.
+   *   <li>It does not separate the sections of one proposal object; see {@code mayFollow}.
    * </ul>
    *
    * <p>The first proposal always meets them, so the entry is never empty.

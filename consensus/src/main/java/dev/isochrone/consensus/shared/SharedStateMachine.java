@@ -31,6 +31,7 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   private static final int NO_MEMBER = -1;
 
   private final SortedMap<Integer, SharedMember<?>> members;
+
   /** The number of this log, which is also that of its founder; see {@code decode}. */
   private final int log;
 

@@ -58,6 +58,7 @@ final class LinkDriver {
 
   private final LinkLoop loop;
   private final AtomicBoolean isPollQueued = new AtomicBoolean();
+
   /** Held during a poll, so that {@code awaitStop} can wait for its end. */
   private final ReentrantLock polling = new ReentrantLock();
 
@@ -65,8 +66,10 @@ final class LinkDriver {
   private final Deque<Long> timersNanos = new ArrayDeque<>(); // the earliest first
 
   private final LinkSender sender;
+
   /** Events that actions have caused, such as the result of a read. {@code handle} empties it. */
   private final Deque<SenderEvent> next = new ArrayDeque<>();
+
   private boolean paused;
   private LinkTransport.@Nullable Stream stream;
 

@@ -10,9 +10,9 @@ import java.util.Optional;
  * outbox numbers its changes with sequences.
  *
  * @param acknowledged the last sequence that the peer has reported as applied; 0 before the peer
- * has first accepted a stream
+ *     has first accepted a stream
  * @param frontier the frontier that the peer last reported for this origin partition; {@link
- * HlcTimestamp#MIN} before the first acknowledgement
+ *     HlcTimestamp#MIN} before the first acknowledgement
  * @param heldBack changes that were not sent because of residency rules, since this link started
  * @param error why the link is not streaming; empty once a batch was acknowledged
  * @param sinceNanos when the link entered its phase, by the ticker of {@link LinkDependencies}

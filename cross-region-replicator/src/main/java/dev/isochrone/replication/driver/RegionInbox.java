@@ -160,10 +160,13 @@ public final class RegionInbox {
      * queued.
      */
     final Set<Link> changed = new LinkedHashSet<>();
+
     /** The links that {@code sendAdvances} has yet to ask for an advance. */
     final Set<Link> mayAdvance = new LinkedHashSet<>();
+
     /** Whether the last delivery of advances is still unanswered. */
     boolean isAdvancing;
+
     /** Whether the pause that began with the last delivery of advances still lasts. */
     boolean isPausing;
 

@@ -85,9 +85,12 @@ final class IncomingStream implements StreamObserver<FromSender> {
   // Accessed only by events that syncContext runs.
   private final ServerCallStreamObserver<FromReceiver> responses;
   private final Map<Long, Link> links = new HashMap<>();
+
   /** The answers that the next {@code flush} sends together. */
   private final FromReceiver.Builder bundle = FromReceiver.newBuilder();
+
   private boolean ended;
+
   /** The number of proposals of this stream that have no result yet. */
   private int proposals;
 

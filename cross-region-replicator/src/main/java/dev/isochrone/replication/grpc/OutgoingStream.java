@@ -143,6 +143,7 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
     final long number;
     final Hello hello;
     final LinkTransport.Listener listener;
+
     /**
      * The leader that the peer's last refusal has named. The selector of servers learns of it when
      * the link ends.

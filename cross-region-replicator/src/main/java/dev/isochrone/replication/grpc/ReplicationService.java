@@ -77,7 +77,7 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
    *
    * @param receivers called for each stream and each delivery
    * @param pendingBytesMax once this many bytes are received and not applied, a stream reads on
-   * only after its own batches are applied
+   *     only after its own batches are applied
    */
   public ReplicationService(
       LinkTarget target,

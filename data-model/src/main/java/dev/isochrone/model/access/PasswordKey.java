@@ -9,7 +9,7 @@ import java.util.Optional;
  * make tokens, and a new password ends all old ones.
  *
  * @param scram lets PostgreSQL's clients log in with the same password. Empty if the password was
- * set below format level 4, or restored from a backup
+ *     set below format level 4, or restored from a backup
  */
 public record PasswordKey(Cost cost, Bytes salt, Bytes publicKey, Optional<Scram> scram) {
   public static final int SALT_BYTES = 16;

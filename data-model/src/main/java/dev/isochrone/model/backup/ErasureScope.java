@@ -25,7 +25,7 @@ import java.util.Objects;
  * @param tableId the table's id at the time of the erasure
  * @param root the erasures also apply to the other tables with this {@link Ancestry#root}
  * @param spared the other {@linkplain Ancestry#copy copies} that were in use then, and keep their
- * rows
+ *     rows
  * @param key the columns of the erased prefixes
  */
 public record ErasureScope(

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param moment the packed hybrid time as of which the rows are restored
  * @param tableId the id of the new table; 0 until it exists
  * @param homeVersion the home version when the writing began. A later failover may have lost
- * restored rows
+ *     restored rows
  * @param files how many files of the backup are written
  */
 public record RestoreMark(

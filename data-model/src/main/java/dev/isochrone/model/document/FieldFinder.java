@@ -39,7 +39,7 @@ public final class FieldFinder {
    * {@code from} and {@code to}.
    *
    * @param offsets gets one offset for each name, from the index {@code first} on. The elements for
-   * absent fields stay unchanged
+   *     absent fields stay unchanged
    */
   public void find(byte[] array, int from, int to, int[] offsets, int first)
       throws FormatException {

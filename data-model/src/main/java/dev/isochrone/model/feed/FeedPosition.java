@@ -10,7 +10,7 @@ import dev.isochrone.model.bytes.FormatException;
  * token, which the consumer keeps to continue, contains such places.
  *
  * @param row orders the changes of one time. It is a hash of the row's key, so that a token reveals
- * no key
+ *     no key
  */
 public record FeedPosition(HlcTimestamp time, int row) implements Comparable<FeedPosition> {
   private static final int AFTER_ALL_ROWS = Integer.MAX_VALUE;

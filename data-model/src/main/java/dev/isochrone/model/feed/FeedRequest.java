@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param scope which of the table's rows the feed covers
  * @param changesMax the most changes in the page. A value of 0 or above {@link #CHANGES_MAX}
- * becomes that limit
+ *     becomes that limit
  * @param waitMax how long the node may wait for a change; is reduced to {@link #WAIT_MAX}
  */
 public record FeedRequest(

@@ -23,13 +23,13 @@ import java.util.TreeMap;
  * difference between the two tables, the <i>replacement</i>, row by row.
  *
  * @param scope a checksum of the feed's scope and cluster ({@link FeedScope#fingerprint}), which
- * tells this feed's tokens from others
+ *     tells this feed's tokens from others
  * @param since the feed's start: it has the versions with later times
  * @param lastChange the time of the latest change that the consumer has got; at least {@code since}
  * @param homeVersion the failovers up to this version have lost nothing that the consumer has read
  * @param positions how far the consumer has read the changes of each region
  * @param replaced the next row of the replacement; present while the consumer gets the replacement
- * with which the table began
+ *     with which the table began
  * @param safeOrigins the loss of these regions takes away nothing that the consumer has read
  * @param copy the region's copy that the feed follows; present for a multi-master table
  */

@@ -14,7 +14,7 @@ import dev.isochrone.model.Origin;
  *
  * @param origin the region whose copy the feed follows
  * @param complete the consumer's rows contain the versions of all regions up to this time, so
- * another region can continue from here
+ *     another region can continue from here
  * @param next the copy had the versions up to this time at {@code nextAt}
  */
 public record FollowedCopy(

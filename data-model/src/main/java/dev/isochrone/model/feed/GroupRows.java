@@ -150,7 +150,7 @@ public final class GroupRows {
    * The table of a new group.
    *
    * @param domain the residency domain of the feed's rows. The group's table gets it too, because
-   * it stores the feed's prefix, which is a part of these rows' keys
+   *     it stores the feed's prefix, which is a part of these rows' keys
    */
   public static TableSpec define(String name, Region home, Optional<DomainName> domain) {
     var pinned =

@@ -28,7 +28,7 @@ public record HomeChange(
    * The rows of a single move.
    *
    * @param scope which rows of the table: one partition key, all rows with one value such as the
-   * country NL, or all rows that the table's home rule gives to a region
+   *     country NL, or all rows that the table's home rule gives to a region
    */
   public record Rows(TableName table, ScopeId scope) {}
 

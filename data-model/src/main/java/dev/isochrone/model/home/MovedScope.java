@@ -17,11 +17,11 @@ import java.util.TreeMap;
  *
  * @param epoch the home version of their last move
  * @param former the other regions that were once their home, each with the home version at which it
- * lost the rows
+ *     lost the rows
  * @param time of the last move; empty after the removal of a region
  * @param takenFrom the regions whose failovers moved the rows here, the earliest first
  * @param value if the scope is a partition key: the token (a keyed hash) of its value in the home
- * column. Empty for wider scopes, and if it is not known
+ *     column. Empty for wider scopes, and if it is not known
  */
 public record MovedScope(
     TableName table,

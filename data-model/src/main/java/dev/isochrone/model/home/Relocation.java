@@ -18,7 +18,7 @@ import java.util.TreeSet;
  *
  * @param homeVersion the version at which the stage began
  * @param others by the id of each table that takes part, and by the token of a scope, which is a
- * keyed hash that names a set of rows. The empty token stands for the whole table
+ *     keyed hash that names a set of rows. The empty token stands for the whole table
  */
 public record Relocation(
     Stage stage, int homeVersion, SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> others) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param token a keyed hash of the scope, so that the directory contains no key of a row
  * @param name the region, for a scope of the kind {@code REGION}. The value, if the home rule is by
- * value or by region column. Otherwise empty
+ *     value or by region column. Otherwise empty
  */
 public record ScopeId(Kind kind, Bytes token, Optional<String> name) {
   /** Narrowest first. The numbers are stored on disk. */

@@ -13,13 +13,13 @@ import java.util.Optional;
  * code that their description begins with.
  *
  * @param message one sentence for a person. It contains only what the caller sent or may read, and
- * reaches logs through {@link RefusedException}: only {@code NO_HOME} may quote a key or value.
- * Longer messages are cut to {@value #MESSAGE_CHARACTERS_MAX} characters.
+ *     reaches logs through {@link RefusedException}: only {@code NO_HOME} may quote a key or value.
+ *     Longer messages are cut to {@value #MESSAGE_CHARACTERS_MAX} characters.
  * @param region ELSEWHERE: the region to send the request to
  * @param homeEpoch the epoch under which {@code region} is the row's home; 0 if it does not apply
  * @param retryAfter LATER: the delay after which a retry makes sense; zero for an immediate retry.
- * READ_AGAIN: zero for a conflict between transactions. A delay says that the transaction has
- * failed by an outage instead: it has lacked a leader or standby
+ *     READ_AGAIN: zero for a conflict between transactions. A delay says that the transaction has
+ *     failed by an outage instead: it has lacked a leader or standby
  * @param endpoint ELSEWHERE: the server to send the request to, if it is known
  * @param current CONDITION_FAILED: the current row, for callers that may read it
  */

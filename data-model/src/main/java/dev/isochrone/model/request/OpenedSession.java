@@ -9,7 +9,7 @@ import dev.isochrone.hlc.HlcTimestamp;
  * @param header names the serving region as home, with epoch 0, because a session has no home
  * @param session the session id; never 0
  * @param opened the opening time; like the id it is part of every {@link SessionSequence} of the
- * session
+ *     session
  */
 public record OpenedSession(AnswerHeader header, long session, HlcTimestamp opened) {
   public OpenedSession {

@@ -11,7 +11,7 @@ import dev.isochrone.model.row.RecordCodec;
  *
  * @param at the read sees no later versions; MAX for the present
  * @param patchesAt the read sees no later versions that a patch has written; MAX if it treats them
- * like other versions
+ *     like other versions
  */
 public record ReadTime(HlcTimestamp at, HlcTimestamp patchesAt) {
   public static final ReadTime NEWEST = of(HlcTimestamp.MAX);

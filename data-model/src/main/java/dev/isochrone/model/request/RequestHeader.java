@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param callerRegion the caller's region, if the caller named it
  * @param noForward whether the node must refuse the request instead of forwarding it
  * @param routedBy the rule version and home epoch by which the caller determined the row's home;
- * empty if the caller did not determine it
+ *     empty if the caller did not determine it
  * @param session only for writes: identifies the write, so that repeating it has no further effect
  * @param sessionToken what the caller's session has seen
  */
@@ -33,14 +33,14 @@ public record RequestHeader(
    * The version of the home rule and the home epoch by which the caller determined the row's home.
    *
    * @param tableId the id of the table that the caller found under the request's table name; 0:
-   * unknown
+   *     unknown
    * @param repeatsUnknown whether an earlier attempt of this write has an unknown outcome. If the
-   * row has moved since, its former home says whether that attempt took effect
+   *     row has moved since, its former home says whether that attempt took effect
    * @param followsMoves whether the caller's directory shows it every move. The directory of a
-   * client of the first release doesn't, so such a caller keeps an old epoch for rows that have
-   * moved and are back at their home
+   *     client of the first release doesn't, so such a caller keeps an old epoch for rows that have
+   *     moved and are back at their home
    * @param schemaVersion the version of the table's definition by which the caller will decode the
-   * row; 0: any
+   *     row; 0: any
    */
   public record RoutedBy(
       int tableId,

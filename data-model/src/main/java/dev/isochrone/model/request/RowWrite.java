@@ -9,10 +9,10 @@ import java.util.Optional;
  * @param document the new content; empty to delete or patch the row
  * @param condition must hold, or the whole write request has no effect
  * @param context multi-master tables: the causal context of the read that this write is based on.
- * The write replaces the versions that the read returned. Without a context it replaces the
- * versions it finds in its region.
+ *     The write replaces the versions that the read returned. Without a context it replaces the
+ *     versions it finds in its region.
  * @param patch changes of single fields, in a table with the policy {@code merge}. A client sends a
- * patch alone, and without a context
+ *     patch alone, and without a context
  */
 public record RowWrite(
     KeyForm key,

@@ -18,7 +18,7 @@ public final class ValuePool {
    *
    * @param epoch changes when the sequence is set to another position
    * @param pool the id of the pool for which the offer is meant. Another pool ignores the offer, so
-   * a repeated draw can't put the same values into two pools
+   *     a repeated draw can't put the same values into two pools
    * @param offer values that the caller has reserved after it learned that id
    */
   public record Draw(long epoch, int count, long pool, List<Long> offer) {}
@@ -28,7 +28,7 @@ public final class ValuePool {
    *
    * @param pool this pool's id, which the caller needs for an offer
    * @param previous the last value that any caller got before this draw. A caller that caches
-   * values sees from it whether another caller has drawn since
+   *     values sees from it whether another caller has drawn since
    */
   public record Drawn(long pool, long previous, List<Long> values) {}
 

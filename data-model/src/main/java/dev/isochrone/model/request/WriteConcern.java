@@ -4,8 +4,8 @@ package dev.isochrone.model.request;
  * How many regions must have applied a write before it is acknowledged.
  *
  * @param count the number of regions, including the one that takes the write. {@link
- * Integer#MAX_VALUE} stands for all regions that hold the rows. The two numbers below it are no
- * counts either, but stand for {@code STANDBYS} and {@code EVERY_COPY}
+ *     Integer#MAX_VALUE} stands for all regions that hold the rows. The two numbers below it are no
+ *     counts either, but stand for {@code STANDBYS} and {@code EVERY_COPY}
  */
 public record WriteConcern(int count) {
   /** Only the region that takes the write. The others get it afterwards. */

@@ -8,7 +8,7 @@ import java.util.List;
  * An atomic write of one or more rows: all get the same version, or none is written.
  *
  * @param rows 1 to {@value #ROWS_MAX} different rows, all with the same partition key unless the
- * write is a block
+ *     write is a block
  * @param concern how many regions must have applied the write before it is acknowledged
  * @param isBlock whether the rows need only share their home and partition
  */

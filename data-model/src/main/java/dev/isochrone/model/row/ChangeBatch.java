@@ -66,7 +66,7 @@ public record ChangeBatch(
    * @param heldBack the number of changes that the receiver must not get because of residency rules
    * @param elsewhere the number of changes that are sent to other partitions of the receiver
    * @param isPartOfCopy whether the interval lies in a copy of all rows, so that the receiver may
-   * never get the earlier versions of its rows. Never set below format level 3
+   *     never get the earlier versions of its rows. Never set below format level 3
    */
   public record Interval(long from, long to, long heldBack, long elsewhere, boolean isPartOfCopy) {
     /** An interval outside of a copy of all rows. */

@@ -17,7 +17,7 @@ import java.util.List;
  * lack some of its own writes. A move then waits for it.
  *
  * @param at a closed timestamp that covers all writes that the partition took under older home
- * versions; MAX if the freeze is withheld
+ *     versions; MAX if the freeze is withheld
  * @param hasFailovers whether the directory of this version marks a region as failed over
  * @param failed the marked regions; empty below format level 3
  */

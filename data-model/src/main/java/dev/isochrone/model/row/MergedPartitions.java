@@ -16,8 +16,8 @@ import java.util.TreeSet;
  * the merge.
  *
  * @param at the time of the last merge. The changes of the merged partitions that peers had not
- * acknowledged are in the remaining partition's outbox, in entries that were closed before this
- * time
+ *     acknowledged are in the remaining partition's outbox, in entries that were closed before this
+ *     time
  */
 public record MergedPartitions(SortedSet<Integer> ids, HlcTimestamp at) {
   public static final MergedPartitions NONE =

@@ -22,7 +22,7 @@ public record Ruling(HlcTimestamp time) {
    * numbers keep it from deciding a second time then.
    *
    * @param drops the number of dropped rulings in an earlier answer. If a ruling was dropped since,
-   * nothing is recorded
+   *     nothing is recorded
    * @param homeVersion if the directory was restored since this version, nothing is recorded
    */
   public record Proposal(TransactionId id, Ruling ruling, long drops, int homeVersion) {}

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * replaces them.
  *
  * @param versions 1 to 255 versions by stamp. No version's context covers another version, and each
- * version is newer than its context.
+ *     version is newer than its context.
  */
 public record SiblingSet(SortedMap<Stamp, RowVersion> versions) {
   public static final int SIBLINGS_MAX = 255;

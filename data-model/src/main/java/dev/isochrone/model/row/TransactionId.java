@@ -12,7 +12,7 @@ import java.util.Comparator;
  * Names a transaction, and the node that coordinates it. Older transactions sort first.
  *
  * @param began a reading of the node's hybrid clock. That clock never gives the same reading twice,
- * so the id is unique
+ *     so the id is unique
  * @param origin the node's region
  */
 public record TransactionId(HlcTimestamp began, Origin origin, NodeId node)

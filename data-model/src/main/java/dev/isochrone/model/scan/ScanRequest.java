@@ -19,11 +19,11 @@ import java.util.Optional;
  * @param level the consistency; empty for the table's default
  * @param resume the token of the last page received, to continue the same scan
  * @param domain in a table whose rows are in different residency domains by their homes, the domain
- * whose rows to read
+ *     whose rows to read
  * @param order empty for the order of stored keys, which is by slot first
  * @param hasChunks whether the chunks of large values count as rows, as backups need
  * @param filter lets replicas leave out rows that a lookup of SQL does not need; empty for none.
- * Only servers send it
+ *     Only servers send it
  */
 public record ScanRequest(
     RequestHeader header,

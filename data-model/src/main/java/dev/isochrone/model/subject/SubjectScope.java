@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * reaches all regions and outlives an erasure.
  *
  * @param table the table's first id, which it keeps when a load replaces it by a table with a new
- * id
+ *     id
  * @param selector empty for all rows. Otherwise the digest of the first key column's value. In a
- * table with a locality, it is the digest of the home and that value
+ *     table with a locality, it is the digest of the home and that value
  */
 public record SubjectScope(int table, Bytes selector) {
   private static final int SELECTOR_BYTES = 16;

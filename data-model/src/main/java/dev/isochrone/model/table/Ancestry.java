@@ -17,14 +17,14 @@ import java.util.TreeMap;
  * with its own number. This has nothing to do with the copies of rows in other regions.
  *
  * @param root the table from which restores have derived this one, as {@link #nameOf} gives it;
- * empty if the table was not restored
+ *     empty if the table was not restored
  * @param copy distinguishes the restored tables of one root; 0 for the root itself
  * @param computedFields the stored fields whose values a rewrite has replaced or removed, each with
- * the id that the table had before the last such rewrite. A rewrite gives a table a new id
+ *     the id that the table had before the last such rewrite. A rewrite gives a table a new id
  * @param hasErasedRows whether this table is dropped but kept for an undrop, and may still have
- * rows that were erased in a table that has replaced it. Its undrop is then refused
+ *     rows that were erased in a table that has replaced it. Its undrop is then refused
  * @param awaitsDefinition whether a restore has created this table of SQL without its definition,
- * which the restore adds after the last row
+ *     which the restore adds after the last row
  */
 public record Ancestry(
     String root,

@@ -20,7 +20,7 @@ import java.util.SortedMap;
  * @param region the failed region
  * @param since the home version of the failover
  * @param at the time to which the heirs go back. MAX if an operator keeps all that the heirs have,
- * or if the cut only records that the region has returned on older disks
+ *     or if the cut only records that the region has returned on older disks
  * @param endedAt a time after all that the heirs have written for the cut
  */
 public record Cut(

@@ -14,11 +14,12 @@ import java.util.regex.Pattern;
  *
  * @param kind the number of the object's kind, such as {@code TABLE}
  * @param storedName the table for which the definition was written. If a table is restored under
- * another name, this is still the original name
+ *     another name, this is still the original name
  * @param name the name in SQL, without its schema
  */
 record DefinitionHead(int kind, String storedName, String name) {
   static final int TABLE = 1;
+
   /** The kind of the table in which a materialized view keeps its state. */
   private static final int STATE_OF_VIEW = 7;
 

@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * @param leases the policy of region leases, which stop a region before its failover
  * @param cuts the open ones and the last that have ended, oldest first
  * @param standbys by home region, the regions that its failover would avoid as heirs, because they
- * are away or behind. A home that avoids none has no entry
+ *     are away or behind. A home that avoids none has no entry
  * @param returning the failed-over regions that keep up again, and so {@linkplain #counts count}
  */
 public record HomeVersions(

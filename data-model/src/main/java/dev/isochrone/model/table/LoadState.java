@@ -18,14 +18,14 @@ import java.util.Optional;
  * publication removes that from {@code orders}, and adds a {@code Span}.
  *
  * @param firstId the id that stays when a load replaces the table by one with a new id. It is the
- * id that the table had before its first load, or that SQL reserved for it; 0 if that is its
- * present id
+ *     id that the table had before its first load, or that SQL reserved for it; 0 if that is its
+ *     present id
  * @param loadedAt the time from which on the table has all rows of its load
  * @param open the load or staged commit that is under way; an old table and its hidden table have
- * the same value
+ *     the same value
  * @param patches when patches were applied within the window of history, the oldest first
  * @param hasLostMoves whether this table has replaced another table, and lacks some of that table's
- * moved homes: the directory's entries for rows that were moved to another home
+ *     moved homes: the directory's entries for rows that were moved to another home
  */
 public record LoadState(
     int firstId,
@@ -88,14 +88,14 @@ public record LoadState(
    * @param hiddenId the id of the hidden table; 0 if there is none
    * @param homeVersion for a load: partitions that have frozen this version know this state
    * @param departures for a load: the number of regions that had begun to depart before the load.
-   * If more depart, the hidden table may lack rows
+   *     If more depart, the hidden table may lack rows
    * @param isPrepared whether both tables are sealed: closed to writes and strong reads. Before
-   * that, only the old table is closed, and only to writes
+   *     that, only the old table is closed, and only to writes
    * @param decidedAt present once a commit can't fail any more: a time after all other writes to
-   * its tables, and before the writes of its patches
+   *     its tables, and before the writes of its patches
    * @param sealedAt present once a commit is sealed: a time before that of its publication
    * @param lockHolder empty unless transactions may still write the old table. For a patch, it is
-   * the encoded id of the transaction whose row locks the hidden table stores
+   *     the encoded id of the transaction whose row locks the hidden table stores
    */
   public record Open(
       String id,

@@ -178,7 +178,7 @@ public record SqlTables(Collection<TableSpec> all) {
    *
    * @param what for the message, such as "a ttl"
    * @param keepsConstraints false during an upgrade from 0.3.0, whose nodes would remove rows
-   * without their index entries and children
+   *     without their index entries and children
    */
   public Optional<Refusal> checkRowsCanEnd(TableSpec table, String what, boolean keepsConstraints) {
     if (!table.attributes().links().isInternal() && !mustAgreeWithOthers(table)) {

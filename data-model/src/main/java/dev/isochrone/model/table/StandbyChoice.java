@@ -16,11 +16,11 @@ import java.util.TreeSet;
  *
  * @param avoided the regions that a failover avoids now
  * @param next the regions that it will avoid after the change. While the two sets differ, commits
- * need the standbys of both
+ *     need the standbys of both
  * @param since the home version from which on commits need the standbys of both sets; 0 if the
- * choice is not changing
+ *     choice is not changing
  * @param barred the avoided regions that must not inherit at all, because they may lack what DDL
- * has written without waiting for them
+ *     has written without waiting for them
  */
 public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Set<Region> barred) {
   public static final StandbyChoice NONE = avoiding(Set.of());

@@ -10,15 +10,15 @@ import java.util.Optional;
  * #NONE} or {@link #DEFAULT} with the copy methods, so that a new attribute breaks none of them.
  *
  * @param history the window: how long replaced versions stay readable, in whole seconds; zero for
- * no history
+ *     no history
  * @param isTransactional whether transactions may use the table
  * @param ttl when rows expire
  * @param definition what SQL knows about the table, for its engine and for {@link ColumnView};
- * empty for a table that SQL did not create
+ *     empty for a table that SQL did not create
  * @param links how a table of SQL relates to other tables, for example as an index or by a foreign
- * key; unrelated to the links between regions
+ *     key; unrelated to the links between regions
  * @param ancestry from which table a restore or rewrite has derived this one, so that an erasure
- * finds the earlier forms of its rows
+ *     finds the earlier forms of its rows
  * @param survivesRegion whether a commit is acknowledged only when no failover would lose it
  */
 public record TableAttributes(

@@ -5,7 +5,7 @@ package dev.isochrone.model.table;
  *
  * @param firstId the id that the table had before its first load or restore
  * @param copy tells restored copies of one table apart; see {@link Ancestry}. It is needed because
- * a restored copy with subjects has its original's first id
+ *     a restored copy with subjects has its original's first id
  */
 public record TableIdentity(int firstId, long copy) {
   /** Matches no table. */

@@ -22,11 +22,12 @@ import java.util.stream.Stream;
  * and the other objects of SQL are tables too.
  *
  * <p>A load or staged commit ({@link LoadState}) puts a table into one of these states:
+ *
  * <ul>
- * <li><b>hidden</b>: the table receives the operation's rows, and no reader sees it yet.
- * <li><b>closed</b>: the table is visible, but refuses all other writers. As an exception, a closed
- * table can <b>stay open</b> to transactions.
- * <li><b>sealed</b>: the last step before the publication. The table also refuses strong reads.
+ *   <li><b>hidden</b>: the table receives the operation's rows, and no reader sees it yet.
+ *   <li><b>closed</b>: the table is visible, but refuses all other writers. As an exception, a
+ *       closed table can <b>stay open</b> to transactions.
+ *   <li><b>sealed</b>: the last step before the publication. The table also refuses strong reads.
  * </ul>
  *
  * @param id at least 1; never reused
@@ -34,9 +35,9 @@ import java.util.stream.Stream;
  * @param partitionKeyColumns the number of leading key columns that form the partition key
  * @param columns the declared columns; if there are none, any document is valid
  * @param versions the current versions of schema, conflict policy and home rule. They are stored
- * with each row, so that later readers know what applied when it was written.
+ *     with each row, so that later readers know what applied when it was written.
  * @param dropped present if the table is dropped, but kept for an undrop; always empty in the
- * directories of clients
+ *     directories of clients
  */
 public record TableSpec(
     int id,
@@ -309,7 +310,7 @@ public record TableSpec(
    * The current versions of a table's settings, each starting at 1.
    *
    * @param rule the version of the home rule. A relocation proceeds in stages, and each stage sets
-   * this to its home version; 1 if the table was never relocated
+   *     this to its home version; 1 if the table was never relocated
    * @param schema incremented when the columns change
    * @param policy incremented when the conflict policy changes
    */

@@ -26,8 +26,10 @@ final class LayoutBuilder {
   private static final String PARTITION = "partition/";
 
   private final SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
+
   /** How many replicas each node has got so far. */
   private final Map<NodeId, Integer> loads = new HashMap<>();
+
   private final List<SortedSet<NodeId>> replicas = new ArrayList<>();
 
   /** For each partition, all nodes in order of preference. */

@@ -46,6 +46,7 @@ public record LocalDeploymentFile(
   private static final int INTERNAL = 7401;
   private static final int RAFT = 7402;
   private static final int HTTP = 7403;
+
   /** The last byte of a controller's address. The nodes of a region are numbered from 1. */
   static final int CONTROLLER = 200;
 
@@ -63,9 +64,9 @@ public record LocalDeploymentFile(
    * @param controllers controllers by id
    * @param nodes nodes by id; empty for a witness
    * @param lost nodes that ended for good. Their names and addresses are not used again, because
-   * the other servers remember them; absent: none
+   *     the other servers remember them; absent: none
    * @param joined the region's place in the sequence of nodes and regions that joined the running
-   * cluster, from 1; absent: the region was there from the beginning
+   *     cluster, from 1; absent: the region was there from the beginning
    */
   public record RegionPart(
       @Nullable Boolean witness,

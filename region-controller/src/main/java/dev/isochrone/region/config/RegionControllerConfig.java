@@ -27,12 +27,12 @@ import java.util.Set;
  * @param dataDir data directory, used by this controller only
  * @param clusterName the same for all controllers of a cluster
  * @param controllers all controllers of this region, and all voters of the global directory. The
- * voters must be the same for all controllers of a cluster
+ *     voters must be the same for all controllers of a cluster
  * @param group Raft settings of both directories; generous, because regions are far apart and no
- * request waits for an election
+ *     request waits for an election
  * @param reconcileInterval interval of {@code ControllerReconciler}
  * @param replaceAfter the silence after which another node takes over a node's partitions; zero:
- * never
+ *     never
  * @param balance when uneven load is evened out
  * @param scale how the number of nodes is advised
  * @param listenAddresses addresses to bind; other servers use those in {@code controllers}

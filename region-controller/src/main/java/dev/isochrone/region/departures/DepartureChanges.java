@@ -30,11 +30,11 @@ import java.util.TreeSet;
  * steps:
  *
  * <ol>
- * <li>{@code begin} records the region as leaving, or as lost ({@code Departure.isSealed}) if it is
- * gone for good. The region takes no more writes. Regions that will store its rows but lack them
- * become <b>learners</b>: they get the rows, and serve none yet.
- * <li>{@code end} follows once all other regions have the same versions of the region's rows. It
- * removes the region, and gives the rows new homes ({@link HomeSuccession}).
+ *   <li>{@code begin} records the region as leaving, or as lost ({@code Departure.isSealed}) if it
+ *       is gone for good. The region takes no more writes. Regions that will store its rows but
+ *       lack them become <b>learners</b>: they get the rows, and serve none yet.
+ *   <li>{@code end} follows once all other regions have the same versions of the region's rows. It
+ *       removes the region, and gives the rows new homes ({@link HomeSuccession}).
  * </ol>
  *
  * <p>A departure begins only if all pending ones can end, for example because every table has an

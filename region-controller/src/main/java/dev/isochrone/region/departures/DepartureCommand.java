@@ -45,7 +45,7 @@ public sealed interface DepartureCommand extends GlobalDirectoryCommand.Feature 
    * failover is open, that is, while its heirs still undo the failed region's last writes.
    *
    * @param departures those for which all partitions were flushed; nothing changes unless exactly
-   * these are pending
+   *     these are pending
    */
   record EndDepartures(List<Departure> departures) implements DepartureCommand {
     public EndDepartures {

@@ -45,8 +45,10 @@ public final class HomeSuccession {
   private final GlobalDirectoryState state;
   private final Directory directory;
   private final HomeScopes scopes;
+
   /** The regions that are removed. */
   private final List<Region> ending;
+
   /** The next home version, which becomes the home epoch of each scope that moves. */
   private final int version;
 
@@ -71,12 +73,13 @@ public final class HomeSuccession {
   /**
    * The regions that get rows of a table from a departing region. That covers the rows whose home
    * it is now, and those that the table's rule gives it:
+   *
    * <ul>
-   * <li>If the rule names the region, its rows join the scopes of the {@code receivers}, and so go
-   * to the present homes of those scopes.
-   * <li>A rule by region column gives it rows without naming it. These keep their present home, or
-   * go to the heir if that home departs.
-   * <li>The other scopes that were moved to the region go to its heir.
+   *   <li>If the rule names the region, its rows join the scopes of the {@code receivers}, and so
+   *       go to the present homes of those scopes.
+   *   <li>A rule by region column gives it rows without naming it. These keep their present home,
+   *       or go to the heir if that home departs.
+   *   <li>The other scopes that were moved to the region go to its heir.
    * </ul>
    */
   public List<Region> newHomes(TableSpec table, Region region) {
@@ -104,7 +107,7 @@ public final class HomeSuccession {
    * region that has any rows gets all rows, as far as residency allows.
    *
    * @param hasEnded whether the departures have ended, so that those regions have got the rows, and
-   * are holders instead of learners
+   *     are holders instead of learners
    */
   CopyPlan correct(CopyPlan plan, boolean hasEnded) {
     SortedMap<Integer, SortedMap<Region, CopyPlan.Entry>> byTable = new TreeMap<>(plan.byTable());

@@ -193,7 +193,7 @@ public final class RegionRemover {
    * Builds the command for an order.
    *
    * @param sharedUpTo only for a lost region: all other regions have its versions up to this time.
-   * The trial before the survey passes MIN
+   *     The trial before the survey passes MIN
    */
   private BeginDeparture command(RemovalOrder order, Origin origin, HlcTimestamp sharedUpTo) {
     return new BeginDeparture(

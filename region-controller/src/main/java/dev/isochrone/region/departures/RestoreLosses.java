@@ -32,7 +32,7 @@ import java.util.Set;
  * partition <b>seals</b> them: it takes no more changes from them.
  *
  * @param silent the regions of which no node answers. They may have acted on changes that the copy
- * lacks, so no restored directory may exist in which they are not sealed
+ *     lacks, so no restored directory may exist in which they are not sealed
  * @param named the names of the nodes and regions that the operator declares lost for good
  * @param tables the tables that the operator drops
  */

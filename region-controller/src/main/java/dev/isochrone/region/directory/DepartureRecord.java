@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param departure the region, and how far its removal has come
  * @param preferredHeir the heir that the operator has chosen; empty once the region is removed
  * @param heirs for the tables whose rows name their home region in a column: by table id, the new
- * home of the rows that still name the removed region
+ *     home of the rows that still name the removed region
  */
 public record DepartureRecord(
     Departure departure, Optional<Region> preferredHeir, SortedMap<Integer, Region> heirs) {

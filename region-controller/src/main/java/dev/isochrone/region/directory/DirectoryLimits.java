@@ -9,9 +9,9 @@ import dev.isochrone.model.FormatFeature;
  *
  * @param names the columns of all tables, plus the values that their home rules map to regions
  * @param scopes the keys and values that have been moved one by one to another home, each of which
- * needs an entry. Failovers are exempt
+ *     needs an entry. Failovers are exempt
  * @param bytes of the encoded state, which must fit into one log entry and twice into one message,
- * with room for failovers
+ *     with room for failovers
  */
 public record DirectoryLimits(int tables, int names, int scopes, int bytes) {
   /**

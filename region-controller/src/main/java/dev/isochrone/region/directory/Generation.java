@@ -7,7 +7,7 @@ import java.util.Comparator;
  * group, the next generation. A controller leaves its group as soon as it hears of a later one.
  *
  * @param version the first version of the restored directory; it exceeds all versions of earlier
- * generations
+ *     generations
  * @param founder the instance id of the disk of the controller that restored the directory
  */
 public record Generation(long version, String founder) implements Comparable<Generation> {

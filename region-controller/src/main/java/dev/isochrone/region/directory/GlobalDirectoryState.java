@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
  * {@link #apply} refuses contradictory changes.
  *
  * @param version 0 before the cluster exists. A publication raises it by as much as the region
- * directory's version rose, so that views of the region's nodes stay ordered; see {@link
- * DirectoryView}
+ *     directory's version rose, so that views of the region's nodes stay ordered; see {@link
+ *     DirectoryView}
  * @param cluster empty before it exists
  * @param numbers the next origin and table id, and recent requests
  * @param controllers the permanent data directory of each controller that has registered it

@@ -12,7 +12,7 @@ import java.util.Optional;
  * makes all of it visible at one moment.
  *
  * @param step the number of the gateway's last change to its set of tables. After the decision, it
- * rises whenever the patches must be applied again
+ *     rises whenever the patches must be applied again
  * @param fence the home version whose freezes enforce this state; 0 if there is none yet
  * @param isSealed whether all rows are written, and strong reads wait for the publication
  * @param decision present once the commit can't be rolled back any more

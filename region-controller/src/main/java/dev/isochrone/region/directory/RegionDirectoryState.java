@@ -38,12 +38,12 @@ import java.util.function.Consumer;
  * @param binding empty before the region is bound to its cluster
  * @param layout empty before the partitions are placed
  * @param logs by node and partition, the last committed entry that the node is known to have had on
- * its disk. A disk that ends earlier was replaced by an older copy
+ *     its disk. A disk that ends earlier was replaced by an older copy
  * @param moves by Raft log, which several partitions can share, the changes of its nodes that are
- * under way
+ *     under way
  * @param leaving the nodes that shall store nothing, because an operator takes them away
  * @param former the removed nodes, each with the id of its disk. Another disk must never get such a
- * name, because a paused leader may still count its votes as those of the former node
+ *     name, because a paused leader may still count its votes as those of the former node
  * @param keys the wrapped keys that encrypt the nodes' disks
  */
 public record RegionDirectoryState(

@@ -9,9 +9,9 @@ import java.util.Optional;
  *
  * @param origin origin of its current incarnation
  * @param published its partitions and nodes, as its own controllers have last reported them; empty
- * before its partitions are placed
+ *     before its partitions are placed
  * @param joinedLater whether the other regions served their rows before it joined, and do not wait
- * for it
+ *     for it
  */
 public record RegionRecord(
     RegionSpec spec, Origin origin, Optional<PublishedRegion> published, boolean joinedLater) {

@@ -11,7 +11,7 @@ import dev.isochrone.wire.relocation.RelocationOrder;
  * @param id the home version at which it began
  * @param order the change that was asked for
  * @param isGivenUp whether it will never switch to the new placement. The regions that were to
- * become holders then remove the rows that they have got
+ *     become holders then remove the rows that they have got
  * @param shared the part that nodes get in their directory, with the present stage
  */
 public record RelocationRecord(

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * is then dropped. They contain no data of users.
  *
  * @param drops the number of rulings that were ever dropped. A transaction whose ruling was dropped
- * must not get a second, different one. So a proposal names the number that its proposer got with
- * its last answer, and is ignored if the number has changed
+ *     must not get a second, different one. So a proposal names the number that its proposer got
+ *     with its last answer, and is ignored if the number has changed
  */
 public record Rulings(SortedMap<TransactionId, Ruling> byId, long drops) {
   public static final Rulings NONE = new Rulings(new TreeMap<>(), 0);

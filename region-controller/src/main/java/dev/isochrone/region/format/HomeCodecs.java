@@ -217,7 +217,7 @@ final class HomeCodecs {
    * Writes the home versions, the moved scopes and the history of their changes.
    *
    * @param hasCuts whether the format of the stored directory is new enough to have the cuts of
-   * failovers. The reader must pass the same value
+   *     failovers. The reader must pass the same value
    */
   static void homes(ByteWriter out, MovedHomes homes, boolean hasCuts) {
     versions(out.u32(homes.versions().current()), homes.versions().failovers());

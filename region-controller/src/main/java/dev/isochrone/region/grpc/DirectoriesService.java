@@ -89,6 +89,7 @@ public final class DirectoriesService {
   private final UpgradeRequests upgrades;
   private final RegionRemover remover;
   private final Function<DirectoryView, FetchedDirectory> copies;
+
   /** Remembers recent answers, so that a caller gets only what has changed since its last one. */
   private final SentDirectories sent = new SentDirectories();
 

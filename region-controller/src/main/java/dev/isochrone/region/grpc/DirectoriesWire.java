@@ -74,6 +74,7 @@ public final class DirectoriesWire {
 
   private static final GlobalStateCodec GLOBAL_STATES = new GlobalStateCodec();
   private static final RegionStateCodec REGION_STATES = new RegionStateCodec();
+
   /**
    * Encodes the <b>annex</b> of a global state: its moved homes, access policy and subjects. These
    * are large and seldom change, so the last result is kept, and they travel apart from the rest.
@@ -81,6 +82,7 @@ public final class DirectoriesWire {
   private static final Function<GlobalDirectoryState, Bytes> ANNEXES =
       LastResult.dependingOn(
           GlobalDirectoryState::annex, state -> GLOBAL_STATES.encode(state.annex()));
+
   private static final Function<Bytes, Long> ANNEX_CHECKSUMS =
       new LastResult<>(annex -> Murmur3.of(annex).high());
 
@@ -229,7 +231,7 @@ public final class DirectoriesWire {
    *
    * @param request the id of the request
    * @param subjectsOf for a restored copy, the first id of the table whose subjects also cover the
-   * new table; else 0
+   *     new table; else 0
    */
   static TableCommand.CreateTable createTable(
       String request, dev.isochrone.api.v1.Table table, int subjectsOf, GlobalDirectoryState state)

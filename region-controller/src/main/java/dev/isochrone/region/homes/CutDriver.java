@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
  * transaction is torn. Both stages ask the leaders of all partitions of the heirs:
  *
  * <ol>
- * <li>Each leader answers up to which time it has the failed region's transactions. The earliest
- * answer is recorded as the time of the cut.
- * <li>Each leader reverts the later writes, and answers with a time after that work. The latest
- * answer is recorded as the end of the cut.
+ *   <li>Each leader answers up to which time it has the failed region's transactions. The earliest
+ *       answer is recorded as the time of the cut.
+ *   <li>Each leader reverts the later writes, and answers with a time after that work. The latest
+ *       answer is recorded as the end of the cut.
  * </ol>
  *
  * <p>The base class runs an attempt for each cut in rounds. An attempt yields the command for the

@@ -54,6 +54,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   private final DepartureCalls calls;
 
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
+
   /** Whether this controller has been a follower since its last attempt. */
   private final AtomicBoolean hasFollowed = new AtomicBoolean();
 

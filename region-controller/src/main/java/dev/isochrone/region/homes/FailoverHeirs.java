@@ -75,13 +75,14 @@ public final class FailoverHeirs {
 
   /**
    * Refuses to forget a lost region that should be failed over first. There are two such cases:
+   *
    * <ul>
-   * <li>The region has a standby, which means that it is the home of rows of transactional tables.
-   * Other regions may have only parts of its last transactions. A failover undoes those parts at
-   * its cut, but forgetting the region could keep them.
-   * <li>The region is itself an heir in a failover that is still open, and a standby could take the
-   * inherited rows. Late writes of the region that failed first can still arrive, and only a
-   * failover of the heir makes that standby keep them out.
+   *   <li>The region has a standby, which means that it is the home of rows of transactional
+   *       tables. Other regions may have only parts of its last transactions. A failover undoes
+   *       those parts at its cut, but forgetting the region could keep them.
+   *   <li>The region is itself an heir in a failover that is still open, and a standby could take
+   *       the inherited rows. Late writes of the region that failed first can still arrive, and
+   *       only a failover of the heir makes that standby keep them out.
    * </ul>
    */
   public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {

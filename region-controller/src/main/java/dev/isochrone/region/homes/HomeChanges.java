@@ -62,6 +62,7 @@ final class HomeChanges {
   private final MovedHomes homes;
   private final HomeScopes scopes;
   private final HomeChecks checks;
+
   /** The home versions with the number that a change would get. */
   private final HomeVersions next;
 

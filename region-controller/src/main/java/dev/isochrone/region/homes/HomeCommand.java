@@ -71,7 +71,7 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    * stop waiting for the region instead.
    *
    * @param version the home version of the failover; nothing changes if the region's open failover
-   * has another one
+   *     has another one
    */
   record CountRegion(Region region, int version, boolean counts) implements HomeCommand {}
 
@@ -87,7 +87,7 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    * standbys begins.
    *
    * @param version of the directory on which the choices are based; nothing changes if it has
-   * another one
+   *     another one
    */
   record ChooseStandbys(long version, SortedMap<Region, StandbyChoice> choices)
       implements HomeCommand {}

@@ -84,7 +84,7 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
    * another home, shows that the caller has used the id before for a different request.
    *
    * @param committed the newest home version that exists. The state of a dry run is one ahead of
-   * it, so the answer names no version above this one
+   *     it, so the answer names no version above this one
    */
   private static Outcome<HomeMove> result(
       GlobalDirectoryState state, ScopeMove move, int committed) {

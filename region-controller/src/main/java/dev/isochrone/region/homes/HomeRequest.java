@@ -8,9 +8,9 @@ import java.time.Instant;
  * The controllers keep a history of such changes.
  *
  * @param id 1 to 64 characters. If the history already has a change with this id, the request is a
- * repetition and changes nothing
+ *     repetition and changes nothing
  * @param homeVersion the version that the caller knew. If the rows have moved since, the change is
- * refused with {@code CONDITION_FAILED}, so that a late repetition never undoes a newer move
+ *     refused with {@code CONDITION_FAILED}, so that a late repetition never undoes a newer move
  * @param time when the change was requested, for the history; stored in milliseconds
  */
 public record HomeRequest(String id, int homeVersion, Instant time) {

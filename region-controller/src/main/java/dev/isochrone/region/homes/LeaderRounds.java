@@ -44,7 +44,7 @@ final class LeaderRounds {
    * What a step works with.
    *
    * @param ledger what this leader knows of leases in its present Raft term: when each region has
-   * last renewed its lease, and which regions get no more. Each term begins with a new ledger
+   *     last renewed its lease, and which regions get no more. Each term begins with a new ledger
    */
   record Round(GlobalDirectoryState state, LeaseLedger ledger, long nowNanos) {}
 
@@ -193,7 +193,7 @@ final class LeaderRounds {
    * Runs the steps of a round, after the confirmation.
    *
    * @param term the term before the confirmation began. If it has changed since, another controller
-   * may have led in between and granted leases, so the steps are refused
+   *     may have led in between and granted leases, so the steps are refused
    */
   private CompletableFuture<Void> run(
       List<Waiting<?>> steps, GlobalDirectoryState state, Optional<Term> term) {

@@ -50,6 +50,7 @@ final class LeaseLedger {
    * force</b>, so that a failover may rely on it, once all nodes obey it.
    */
   private final Map<NodeId, Integer> obeyed = new HashMap<>();
+
   private final SortedMap<Region, FailoverOrder> revoked = new TreeMap<>();
 
   /**

@@ -148,10 +148,10 @@ public final class RegionFailovers {
    *
    * @param obeyed the version of the lease policy that the node obeys
    * @param knownVersion the version of the node's global directory. If that directory is a restored
-   * one, the leader of the former majority learns here that it is outdated, and grants no more
-   * leases
+   *     one, the leader of the former majority learns here that it is outdated, and grants no more
+   *     leases
    * @return the home version of the region's last failover, which the node's directory must have
-   * before it serves; 0 if there was none
+   *     before it serves; 0 if there was none
    */
   public CompletableFuture<Outcome<Integer>> renew(
       ClusterId cluster, Region region, NodeId node, int obeyed, long knownVersion) {
@@ -372,14 +372,15 @@ public final class RegionFailovers {
   /**
    * What the leader does by itself. It runs with each renewal, and once in a lease if there is
    * none. It takes these steps:
+   *
    * <ul>
-   * <li>It puts a new lease policy in force once all nodes obey it.
-   * <li>It resigns if only its own region renews, while the leases of all others, at least two,
-   * have run out. Their nodes may be unable to reach this leader.
-   * <li>Otherwise it revokes a silent region for an automatic failover, unless a failover or a
-   * departure is under way. A region is silent if it has not renewed for the configured time, while
-   * all others did so throughout.
-   * <li>It commits the failover of a revoked region whose lease has run out.
+   *   <li>It puts a new lease policy in force once all nodes obey it.
+   *   <li>It resigns if only its own region renews, while the leases of all others, at least two,
+   *       have run out. Their nodes may be unable to reach this leader.
+   *   <li>Otherwise it revokes a silent region for an automatic failover, unless a failover or a
+   *       departure is under way. A region is silent if it has not renewed for the configured time,
+   *       while all others did so throughout.
+   *   <li>It commits the failover of a revoked region whose lease has run out.
    * </ul>
    */
   private CompletableFuture<?> upkeep(Round round) {

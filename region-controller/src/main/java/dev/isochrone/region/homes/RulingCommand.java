@@ -22,10 +22,10 @@ public sealed interface RulingCommand extends GlobalDirectoryCommand.Feature {
    * forgotten. That is possible in two cases:
    *
    * <ul>
-   * <li>Any ruling was dropped since the proposer last asked. The directory counts its drops, and
-   * the proposal has the count that the proposer knew.
-   * <li>The directory was restored, which shows as a jump of the home version by {@code
-   * SKIPPED_VERSIONS}.
+   *   <li>Any ruling was dropped since the proposer last asked. The directory counts its drops, and
+   *       the proposal has the count that the proposer knew.
+   *   <li>The directory was restored, which shows as a jump of the home version by {@code
+   *       SKIPPED_VERSIONS}.
    * </ul>
    */
   record Propose(Ruling.Proposal proposal) implements RulingCommand {

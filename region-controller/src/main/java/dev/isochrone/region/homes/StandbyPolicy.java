@@ -44,8 +44,10 @@ import java.util.Set;
 final class StandbyPolicy {
 
   private final Region region;
+
   /** How long a region may lag before it counts as away. */
   private final Duration patience;
+
   private final Ticker ticker;
 
   /** The regions that don't keep up with this one, and when they count as away. */

@@ -7,7 +7,7 @@ import java.time.Duration;
  * a split or a merge of partitions.
  *
  * @param after for how long a step must have been worthwhile, which is also the least time between
- * two steps; zero: no step is ever taken
+ *     two steps; zero: no step is ever taken
  * @param requestsPerSecondMin a node or partition that serves fewer is left alone
  * @param maySplit whether partitions are split and merged
  * @param partitionBytesMax a larger partition is split

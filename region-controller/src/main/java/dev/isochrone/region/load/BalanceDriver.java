@@ -57,6 +57,7 @@ public final class BalanceDriver {
   private final long intervalNanos;
 
   private long askedNanos;
+
   /** The nodes' answers in the present round; empty between rounds. */
   private Optional<CompletableFuture<Map<NodeId, NodeLoad>>> reports = Optional.empty();
 

@@ -120,9 +120,9 @@ public final class BalancePolicy {
    * Takes the reports of the nodes that answered in this round, and returns the step that is due.
    *
    * @param reports the requests that each node serves. If a report is missing, or a log lacks a
-   * single leader, nothing is decided, and the plan's waiting time starts again
+   *     single leader, nothing is decided, and the plan's waiting time starts again
    * @param usages each node's stored bytes and use of processors, without the nodes that are
-   * leaving; empty while partitions must stay as they are
+   *     leaving; empty while partitions must stay as they are
    */
   public Decision decide(
       RegionEntry region,

@@ -62,6 +62,7 @@ public final class FollowPolicy {
   private final HomeAges ages = new HomeAges();
   private final TenantPauses tenants = new TenantPauses();
   private final SortedMap<Integer, Majorities> byTable = new TreeMap<>();
+
   /** The home version at the last count. Rows with a later epoch have moved since. */
   private int homeVersion;
 

@@ -62,8 +62,10 @@ final class Majorities {
 
     // The majority of the quarters before it.
     @Nullable Region region;
+
     /** When the first quarter with this region's majority ended. */
     long since;
+
     final Deque<Quarter> quarters = new ArrayDeque<>();
   }
 

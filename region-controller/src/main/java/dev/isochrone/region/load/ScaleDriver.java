@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ScaleDriver {
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+
   /**
    * The nodes are asked at least this many times within {@code outAfter}, the time for which all
    * reports must ask for more nodes before the advice rises.
@@ -34,6 +35,7 @@ public final class ScaleDriver {
   private final long intervalNanos;
 
   private long askedNanos;
+
   /** The answers to the question that is under way; empty between questions. */
   private Optional<CompletableFuture<Map<NodeId, NodeUsage>>> reports = Optional.empty();
 

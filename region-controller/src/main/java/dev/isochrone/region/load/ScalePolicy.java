@@ -33,7 +33,7 @@ final class ScalePolicy {
    *
    * @param advised the number of nodes
    * @param direction 1 if all reports since {@code sinceNanos} have asked for more nodes, -1 for
-   * fewer, else 0
+   *     fewer, else 0
    */
   private record Trend(int advised, int direction, long sinceNanos, String reason) {}
 
@@ -85,7 +85,7 @@ final class ScalePolicy {
    * Updates a zone's trend with its present demand.
    *
    * @param usable how many nodes of a zone can get rows. Without automatic splits, the existing
-   * partitions limit that
+   *     partitions limit that
    * @param isCopying whether replicas of the region are being moved
    */
   private Trend follow(Trend trend, ZoneDemand demand, int usable, boolean isCopying, long nanos) {

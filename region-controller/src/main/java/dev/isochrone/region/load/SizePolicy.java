@@ -132,13 +132,13 @@ record SizePolicy(
    * must hold:
    *
    * <ul>
-   * <li>Together they have less than half the size at which a partition is split.
-   * <li>They are on the same nodes. Or else even the fullest node, with the child added, has less
-   * than half of {@code gapBytesMin}, so that the merge can't make the nodes uneven enough for a
-   * new split.
-   * <li>Together they get less than a quarter of {@code requestsPerSecondMin}.
-   * <li>Less than half of the partition ids are used. No id is used twice, so merges and the splits
-   * after them would otherwise use up the ids.
+   *   <li>Together they have less than half the size at which a partition is split.
+   *   <li>They are on the same nodes. Or else even the fullest node, with the child added, has less
+   *       than half of {@code gapBytesMin}, so that the merge can't make the nodes uneven enough
+   *       for a new split.
+   *   <li>Together they get less than a quarter of {@code requestsPerSecondMin}.
+   *   <li>Less than half of the partition ids are used. No id is used twice, so merges and the
+   *       splits after them would otherwise use up the ids.
    * </ul>
    */
   private Optional<Proposal> merge(PartitionEntry child) {

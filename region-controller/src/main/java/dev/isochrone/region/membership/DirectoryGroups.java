@@ -126,11 +126,11 @@ public record DirectoryGroups(
    * problems:
    *
    * <ul>
-   * <li>A deletion of the group's files was interrupted. It finishes the deletion first.
-   * <li>The log is damaged. It repairs the log.
-   * <li>The checkpoint is lost, and the log does not begin with the first entry. It waits for
-   * another member's checkpoint that reaches the log's beginning. If the log contradicts that
-   * checkpoint, it repairs the log instead of installing the checkpoint.
+   *   <li>A deletion of the group's files was interrupted. It finishes the deletion first.
+   *   <li>The log is damaged. It repairs the log.
+   *   <li>The checkpoint is lost, and the log does not begin with the first entry. It waits for
+   *       another member's checkpoint that reaches the log's beginning. If the log contradicts that
+   *       checkpoint, it repairs the log instead of installing the checkpoint.
    * </ul>
    *
    * @param name {@code global} or {@code region}

@@ -21,9 +21,10 @@ import java.util.concurrent.ScheduledExecutorService;
  * know of them. Thread-safe; never blocks.
  *
  * <ul>
- * <li>After a change, the leader sends its followers another entry, which tells them of the commit.
- * <li>A controller without a vote keeps a request for a newer directory open at the voters.
- * <li>Each controller then answers the requests that wait in its own {@link DirectoryWaits}.
+ *   <li>After a change, the leader sends its followers another entry, which tells them of the
+ *       commit.
+ *   <li>A controller without a vote keeps a request for a newer directory open at the voters.
+ *   <li>Each controller then answers the requests that wait in its own {@link DirectoryWaits}.
  * </ul>
  *
  * <p>Heartbeats and polls remain for what this misses.

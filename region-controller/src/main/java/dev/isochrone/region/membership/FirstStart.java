@@ -68,6 +68,7 @@ public record FirstStart(
     Listener listener,
     CompletableFuture<?> stop) {
   private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
+
   /** Stands for the whole global directory where {@code await} expects the name of a controller. */
   private static final NodeId GLOBAL_DIRECTORY = new NodeId("global-directory");
 
@@ -181,13 +182,14 @@ public record FirstStart(
    * Who is asked depends on the cluster:
    *
    * <ul>
-   * <li>If there is no cluster yet, or its votes don't move, the configuration names the voters.
-   * The controllers are asked, and then the global directory if one of them belongs to a cluster.
-   * <li>If votes move, and the global directory knows a disk of this controller, that directory
-   * alone decides. A later disk replaces one that it knows.
-   * <li>If it knows none, the region's controllers are asked first. A configured voter also asks
-   * the other configured voters, because only these can have voted before the global directory knew
-   * their disks.
+   *   <li>If there is no cluster yet, or its votes don't move, the configuration names the voters.
+   *       The controllers are asked, and then the global directory if one of them belongs to a
+   *       cluster.
+   *   <li>If votes move, and the global directory knows a disk of this controller, that directory
+   *       alone decides. A later disk replaces one that it knows.
+   *   <li>If it knows none, the region's controllers are asked first. A configured voter also asks
+   *       the other configured voters, because only these can have voted before the global
+   *       directory knew their disks.
    * </ul>
    */
   private void awaitAcceptance(BindController bind) throws RefusedException, InterruptedException {

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * @param self this controller's disk
  * @param controllers all configured controllers
  * @param others the controllers to ask: the other configured voters of the global directory, or the
- * other controllers of this region if the cluster has a single voter. Empty if that leaves no
- * controller to ask
+ *     other controllers of this region if the cluster has a single voter. Empty if that leaves no
+ *     controller to ask
  */
 public record LaterDisk(
     DiskName self, Collection<NodeId> controllers, Optional<ControllerPeerClient> others) {

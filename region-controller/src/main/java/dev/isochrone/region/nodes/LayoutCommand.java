@@ -74,8 +74,8 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
    * alone. Refused while the log moves. Controllers of the first release can't read this command.
    *
    * @param partitions not the log's first one, whose id the old log keeps. While the region may
-   * have nodes of 0.3.0, each of the two logs must get at least two partitions ({@link
-   * LogMoves#sharingMin})
+   *     have nodes of 0.3.0, each of the two logs must get at least two partitions ({@link
+   *     LogMoves#sharingMin})
    */
   record DivideLog(int log, SortedSet<Integer> partitions) implements LayoutCommand {
     public DivideLog {

@@ -44,7 +44,7 @@ final class LogMoves {
    * Starts a move, or gives a running one another target.
    *
    * @param isForMerge whether the log moves to the nodes of the partition that its own partition
-   * will merge into. That merge begins when the move ends
+   *     will merge into. That merge begins when the move ends
    */
   static CommandResult<RegionDirectoryState> start(
       RegionDirectoryState state, LayoutCommand.StartMove command, boolean isForMerge) {
@@ -107,15 +107,15 @@ final class LogMoves {
    * ancestor, its <b>target</b>. So the end of a move has four meanings:
    *
    * <ul>
-   * <li>The copy of a split or merge has ended, and its hand-over begins.
-   * <li>The log of a merging child reports, which is ignored. Its move ends when that of its
-   * target's log does.
-   * <li>A child's log has reached the nodes of its target, and the merge begins.
-   * <li>A plain move or a hand-over has ended, and the layout names the move's nodes.
+   *   <li>The copy of a split or merge has ended, and its hand-over begins.
+   *   <li>The log of a merging child reports, which is ignored. Its move ends when that of its
+   *       target's log does.
+   *   <li>A child's log has reached the nodes of its target, and the merge begins.
+   *   <li>A plain move or a hand-over has ended, and the layout names the move's nodes.
    * </ul>
    *
    * @param isCopiedFirst for a merge that begins now: false begins it with the hand-over, in which
-   * the rows are then copied
+   *     the rows are then copied
    */
   static RegionDirectoryState end(
       RegionDirectoryState state, LayoutCommand.EndMove command, boolean isCopiedFirst) {

@@ -57,7 +57,7 @@ public final class LogSpreading {
    * A possible step. The step with the greatest gain is chosen.
    *
    * @param gain for a move, the result of the method {@code gain}; for a division, how much lower
-   * the receiving node's load is than the giving node's
+   *     the receiving node's load is than the giving node's
    */
   private record Candidate(RegionDirectoryCommand step, double gain) {}
 

@@ -36,7 +36,7 @@ record NodeChanges(RegionDirectoryState state) {
    * Applies a command.
    *
    * @param isCopiedFirst whether a split or merge that it begins copies the rows before their slots
-   * change hands
+   *     change hands
    */
   private CommandResult<RegionDirectoryState> apply(LayoutCommand command, boolean isCopiedFirst) {
     return switch (command) {

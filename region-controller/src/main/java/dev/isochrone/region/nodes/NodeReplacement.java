@@ -47,7 +47,7 @@ public final class NodeReplacement {
    * The moves after which a node stores nothing. None if it stores nothing already.
    *
    * @param by the node that takes over; if empty, each log gets the node with the least partitions
-   * for its weight, of the same zone if possible
+   *     for its weight, of the same zone if possible
    * @param unavailable nodes that take over nothing, unless {@code by} names them
    */
   public static Outcome<List<StartMove>> plan(

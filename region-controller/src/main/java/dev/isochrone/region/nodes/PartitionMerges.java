@@ -37,7 +37,7 @@ public final class PartitionMerges {
    * has already begun.
    *
    * @param isCopiedFirst whether the target copies the rows while the child still serves them.
-   * Otherwise it copies them during the hand-over, while the rows pause
+   *     Otherwise it copies them during the hand-over, while the rows pause
    */
   static CommandResult<RegionDirectoryState> merge(
       RegionDirectoryState state, MergePartition command, boolean isCopiedFirst) {

@@ -57,13 +57,16 @@ public final class RegionNodes {
   private final SlotHandover handover;
   private final NodePresence presence;
   private final Duration replaceAfter;
+
   /**
    * Collects how far the nodes' logs reach. The region directory records that, to recognize a node
    * that starts from an older copy of its disk.
    */
   private final LogReports logReports = new LogReports();
+
   /** By node, how many logs its heap has room for. */
   private final Map<NodeId, Long> logsMax = new ConcurrentHashMap<>();
+
   private volatile List<String> loadNotes = List.of();
   private volatile Capacity capacity = Capacity.UNKNOWN;
 

@@ -38,6 +38,7 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
 
   /** Notes print shorter durations in seconds. */
   private static final Duration SECONDS_MAX = Duration.ofMinutes(2);
+
   /** Notes print shorter durations in minutes, and longer ones in hours. */
   private static final Duration MINUTES_MAX = Duration.ofHours(2);
 

@@ -66,14 +66,15 @@ record Companions(GlobalDirectoryState state, TableSpec table) {
   /**
    * Refuses an order whose rows would leave their domain without the rows that belong to them. It
    * checks three things:
+   *
    * <ol>
-   * <li>Each neighbour of a connected table can follow, or is bound to no domain. A neighbour with
-   * another rule would keep its rows in the old domain. If no neighbour follows at all, the table
-   * moves alone, and the other checks are needless.
-   * <li>The order moves no single key. Index entries and related rows are placed by the value of
-   * the home column, not by key, so they would stay behind.
-   * <li>No connected table has a single key with a home of its own. That key would stay behind
-   * while its index entries and related rows move with their value.
+   *   <li>Each neighbour of a connected table can follow, or is bound to no domain. A neighbour
+   *       with another rule would keep its rows in the old domain. If no neighbour follows at all,
+   *       the table moves alone, and the other checks are needless.
+   *   <li>The order moves no single key. Index entries and related rows are placed by the value of
+   *       the home column, not by key, so they would stay behind.
+   *   <li>No connected table has a single key with a home of its own. That key would stay behind
+   *       while its index entries and related rows move with their value.
    * </ol>
    */
   void checkLeaving(RelocationOrder order) throws RefusedException {

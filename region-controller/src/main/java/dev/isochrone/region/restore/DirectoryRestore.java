@@ -47,12 +47,12 @@ import org.slf4j.LoggerFactory;
  * order ({@code execute}).
  *
  * <ol>
- * <li>It waits until the region leases that the lost majority granted have run out. Without an
- * operator, it also waits in case a disk is only not mounted.
- * <li>It gathers the copies of the nodes, and takes the newest.
- * <li>It applies what the operator gives up, such as silent regions and their tables.
- * <li>If its own log is known to have every commit, it prefers the state after that log.
- * <li>It founds the next generation with the result.
+ *   <li>It waits until the region leases that the lost majority granted have run out. Without an
+ *       operator, it also waits in case a disk is only not mounted.
+ *   <li>It gathers the copies of the nodes, and takes the newest.
+ *   <li>It applies what the operator gives up, such as silent regions and their tables.
+ *   <li>If its own log is known to have every commit, it prefers the state after that log.
+ *   <li>It founds the next generation with the result.
  * </ol>
  *
  * <p>Used by one thread, which it blocks.
@@ -127,8 +127,10 @@ public final class DirectoryRestore<C, S> {
   private record Gathered<S>(Known<S> known, NodeCopies copies) {}
 
   private final Subject<C, S> subject;
+
   /** This controller's membership in the directory's Raft group, through all generations. */
   private final DirectorySeat<C, S> seat;
+
   private final ControllerRoster roster;
   private final Supplier<Survey> surveys;
   private final NodeCopyReader nodes;

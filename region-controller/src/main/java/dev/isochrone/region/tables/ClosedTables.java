@@ -99,11 +99,11 @@ record ClosedTables(GlobalDirectoryState state) {
    * can do without that region. That takes all of the following:
    *
    * <ul>
-   * <li>The format level has {@code NEW_TABLES_INHERIT}.
-   * <li>The old table has history or is internal, like an index. Only a table with history is kept,
-   * and can then record the region's late writes.
-   * <li>The failover's cut has ended.
-   * <li>The failed region is no longer the home of any of the table's rows: heirs serve them all.
+   *   <li>The format level has {@code NEW_TABLES_INHERIT}.
+   *   <li>The old table has history or is internal, like an index. Only a table with history is
+   *       kept, and can then record the region's late writes.
+   *   <li>The failover's cut has ended.
+   *   <li>The failed region is no longer the home of any of the table's rows: heirs serve them all.
    * </ul>
    */
   private Optional<Refusal> checkFailovers(TableSpec table) {

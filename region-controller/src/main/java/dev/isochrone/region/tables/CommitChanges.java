@@ -126,8 +126,9 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       throw ENDED.asException();
     } else if (command instanceof CommitCommand.Inherit inherit) {
       return phase() == Phase.OPEN ? inherit(inherit) : state;
-    // A patch with stored locks may stay open until the seal. A replacement that was uploaded ahead
-    // would lose the writes that its open table still takes.
+      // A patch with stored locks may stay open until the seal. A replacement that was uploaded
+      // ahead
+      // would lose the writes that its open table still takes.
     } else if (parts().stream().anyMatch(part -> part.staysOpen() && part.role() != Role.PATCH)) {
       throw invalid("a table must be closed before its replacement can commit");
     } else if (command instanceof CommitCommand.Decide decide) {

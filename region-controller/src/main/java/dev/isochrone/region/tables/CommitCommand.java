@@ -57,9 +57,9 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
    * The definition of a hidden table.
    *
    * @param table has the id of the table that it replaces or patches. A new table instead has a
-   * "first id", which SQL has reserved for it
+   *     "first id", which SQL has reserved for it
    * @param lockHolder empty unless other transactions may still write the old table. For a patch,
-   * it is the id of the transaction whose row locks the hidden table stores
+   *     it is the id of the transaction whose row locks the hidden table stores
    */
   record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
 
@@ -160,7 +160,7 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
    * Ends a commit whose fence has ended, and shows its changes.
    *
    * @param change has the commit's id, and the time of that fence. After a decision, it lists no
-   * tables, because the directory has them from {@code Decide}
+   *     tables, because the directory has them from {@code Decide}
    */
   record Publish(int fence, DefinitionCommand change) implements CommitCommand {
     @Override

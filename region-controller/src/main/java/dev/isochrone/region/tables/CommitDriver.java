@@ -67,6 +67,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   private final FreezeSurvey survey;
   private final Ticker ticker;
   private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+
   /** When {@code attemptAll} last ran, to notice a pause of this process. */
   private final AtomicLong lastRoundNanos = new AtomicLong();
 
@@ -104,7 +105,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
    * pending.
    *
    * @param others the ids of further tables whose regions must take part. The gateway names tables
-   * here before it closes them, to find out whether their regions answer
+   *     here before it closes them, to find out whether their regions answer
    */
   public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
       GlobalDirectoryState state, String id, Set<Integer> others) {

@@ -189,8 +189,9 @@ final class DefinitionChanges {
     List<Column> columns = old.columns();
     if (!before.tables().containsKey(old.name())) {
       throw invalid(old.label() + " can't be both changed and dropped");
-    // With `isTransaction`, this command may free the name by another rename. If it does not, `put`
-    // refuses the duplicate.
+      // With `isTransaction`, this command may free the name by another rename. If it does not,
+      // `put`
+      // refuses the duplicate.
     } else if (!isTransaction
         && !wanted.name().equals(old.name())
         && before.tables().containsKey(wanted.name())) {

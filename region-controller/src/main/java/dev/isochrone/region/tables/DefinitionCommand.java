@@ -18,13 +18,13 @@ import java.util.Optional;
  * command carries a hash of the ids and versions of the tables that the node has seen.
  *
  * @param basis that hash. The command is refused unless it is the {@linkplain SqlTables#digest
- * digest} of the present tables, or their digest {@linkplain SqlTables#digestAt at} the present
- * home version
+ *     digest} of the present tables, or their digest {@linkplain SqlTables#digestAt at} the present
+ *     home version
  * @param created the new tables. The directory ignores their ids and versions. Before format level
- * 4 it also ignores their first ids, by which a table is still known after a load or rewrite has
- * given it a new id
+ *     4 it also ignores their first ids, by which a table is still known after a load or rewrite
+ *     has given it a new id
  * @param changed the new definitions of existing tables, which are found by id. Only their names,
- * columns and attributes count. A dropped table among them is undropped
+ *     columns and attributes count. A dropped table among them is undropped
  * @param dropped the ids of the tables to drop
  * @param at the time of the statement
  */

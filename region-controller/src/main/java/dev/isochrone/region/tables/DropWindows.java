@@ -96,15 +96,15 @@ public record DropWindows(GlobalDirectoryState state) {
    * <p>The directory shows this case in the scopes of the successors:
    *
    * <ol>
-   * <li>The rows of the new {@code users} that belong in us-east <b>begin at the heir</b>: the
-   * table is created with a scope whose home is eu-west. That scope lists us-east among the failed
-   * regions from which the rows were taken, but not among their former homes, because they never
-   * were there. While any successor has such a scope ({@code hasBegunAtHeir}), the end is {@code
-   * NO_END}, and the table does not expire.
-   * <li>The failback moves the rows to us-east, and takes us-east off the list of failed regions.
-   * That ends {@code NO_END}; the end of the failover alone does not. The scope now has the reason
-   * {@code FAILBACK} and the time of that move, and the table stays for one window after the latest
-   * such time.
+   *   <li>The rows of the new {@code users} that belong in us-east <b>begin at the heir</b>: the
+   *       table is created with a scope whose home is eu-west. That scope lists us-east among the
+   *       failed regions from which the rows were taken, but not among their former homes, because
+   *       they never were there. While any successor has such a scope ({@code hasBegunAtHeir}), the
+   *       end is {@code NO_END}, and the table does not expire.
+   *   <li>The failback moves the rows to us-east, and takes us-east off the list of failed regions.
+   *       That ends {@code NO_END}; the end of the failover alone does not. The scope now has the
+   *       reason {@code FAILBACK} and the time of that move, and the table stays for one window
+   *       after the latest such time.
    * </ol>
    *
    * <p>An operator's move of the rows, or the removal of the failed region, also takes the region

@@ -24,7 +24,7 @@ public interface FreezeSurvey {
    *
    * @param region the node's region
    * @param time a time at or after every version that this region wrote to the slots before its
-   * freezes
+   *     freezes
    */
   record Frozen(Origin region, List<SlotRange> slots, HlcTimestamp time) {}
 

@@ -99,11 +99,12 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
    * of that:
    *
    * <ul>
-   * <li>More regions have begun to depart than had when the load began.
-   * <li>The hidden table has a moved home whose epoch is after the load's last step. Only failovers
-   * and failbacks move the homes of a hidden table, so this also shows a failover that has ended.
-   * <li>A region that may hold the table has an open failover, at the home version of the load's
-   * last step or later.
+   *   <li>More regions have begun to depart than had when the load began.
+   *   <li>The hidden table has a moved home whose epoch is after the load's last step. Only
+   *       failovers and failbacks move the homes of a hidden table, so this also shows a failover
+   *       that has ended.
+   *   <li>A region that may hold the table has an open failover, at the home version of the load's
+   *       last step or later.
    * </ul>
    */
   static boolean mayLackRows(GlobalDirectoryState state, Open open) {

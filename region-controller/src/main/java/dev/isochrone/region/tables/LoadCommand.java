@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param load the id of the load
  * @param loadedAt for a commit: a time that no row of the hidden tables is after
  * @param successors for a begin by SQL; without them, the hidden tables are defined like the old
- * ones
+ *     ones
  */
 public record LoadCommand(
     Step step,
@@ -61,7 +61,7 @@ public record LoadCommand(
    * The definitions of the hidden tables.
    *
    * @param basis a digest of the tables' definitions on which these are based, as in {@link
-   * DefinitionCommand}
+   *     DefinitionCommand}
    * @param tables each with the id and name of the table that it replaces
    */
   public record Successors(long basis, List<TableSpec> tables) {}

@@ -33,13 +33,13 @@ import java.util.stream.Stream;
  * applied again, it would undo those writes. So this class asks the partitions how far they got.
  *
  * <ul>
- * <li>The copy has the seal. A publication follows the seal's fence. So if a partition has not
- * passed that fence, there was no publication and no later write, and the commit stays open.
- * Otherwise the remaining regions have all rows of the commit, and it is published.
- * <li>The copy lacks the seal. The commit may still have been sealed, because followers apply
- * freezes and writes whatever their own directory says. Then the partitions have frozen a home
- * version that the copy does not know. Another lost change looks the same, so the operator must
- * give up the patches.
+ *   <li>The copy has the seal. A publication follows the seal's fence. So if a partition has not
+ *       passed that fence, there was no publication and no later write, and the commit stays open.
+ *       Otherwise the remaining regions have all rows of the commit, and it is published.
+ *   <li>The copy lacks the seal. The commit may still have been sealed, because followers apply
+ *       freezes and writes whatever their own directory says. Then the partitions have frozen a
+ *       home version that the copy does not know. Another lost change looks the same, so the
+ *       operator must give up the patches.
  * </ul>
  *
  * <p>A partition that has lost its majority may have passed the fence, so it counts as if it had.

@@ -60,9 +60,10 @@ record NewTables(GlobalDirectoryState state) {
       Checks.require(checkDomainsStay(table));
       if (state.tables().containsKey(table.name()) || byName.put(table.name(), table) != null) {
         throw invalid("table " + table.name() + " exists");
-      // The first id of a new table names an earlier id: one that SQL has reserved for the table
-      // or, in a restored copy, that of the table whose subjects also cover the copy ("subjects_of"
-      // in the request). numbers().table() is the next free id, so the first id must be below it.
+        // The first id of a new table names an earlier id: one that SQL has reserved for the table
+        // or, in a restored copy, that of the table whose subjects also cover the copy
+        // ("subjects_of"
+        // in the request). numbers().table() is the next free id, so the first id must be below it.
       } else if (table.load().firstId() >= state.numbers().table()) {
         throw invalid("subjects_of: no table has had this id");
       }

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * caller does.
  *
  * @param change has the commit's id. It creates nothing: new and replaced tables are among the
- * changed ones, with the ids of their hidden tables
+ *     changed ones, with the ids of their hidden tables
  */
 public record Publication(DefinitionCommand change) implements OpenCommit.Decision {
 
@@ -100,14 +100,15 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
 
   /**
    * Returns the same version after the publication. It takes four steps:
+   *
    * <ol>
-   * <li>{@code open} ends each part, and the directory forgets the open commit.
-   * <li>The replacements take the names of the tables that they replace.
-   * <li>The definitions change as in any DDL. That also gives new tables their real names. The
-   * command's basis, a digest of the tables on which the gateway has planned, is 0 here: {@code
-   * plan} has checked the real one, and {@code define} ignores it.
-   * <li>If a replacement has bound a table to residency domains, the dropped tables that still have
-   * its values outside these domains are purged.
+   *   <li>{@code open} ends each part, and the directory forgets the open commit.
+   *   <li>The replacements take the names of the tables that they replace.
+   *   <li>The definitions change as in any DDL. That also gives new tables their real names. The
+   *       command's basis, a digest of the tables on which the gateway has planned, is 0 here:
+   *       {@code plan} has checked the real one, and {@code define} ignores it.
+   *   <li>If a replacement has bound a table to residency domains, the dropped tables that still
+   *       have its values outside these domains are purged.
    * </ol>
    *
    * @param at the time of the publication; no row of the commit is later

@@ -16,7 +16,7 @@ import java.util.Optional;
  * serve only as first ids: no table gets one as its present id.
  *
  * @param requestId the directory remembers it for a while, so that a repetition reserves nothing
- * more
+ *     more
  */
 public record ReserveTableIds(String requestId) implements GlobalDirectoryCommand.Feature {
   public static final int COUNT = 64;

@@ -192,14 +192,15 @@ record TableChanges(GlobalDirectoryState state) {
 
   /**
    * Drops a table for good. There are four cases:
+   *
    * <ul>
-   * <li>A table in a staged commit is refused, unless it is a patch whose rows were lost without an
-   * heir: dropping that lets its commit end.
-   * <li>A table that SQL defines, unless it is hidden, is refused while it is in use, and is purged
-   * if SQL has dropped it.
-   * <li>Any other table is removed, with what is kept of its earlier states. If it takes part in a
-   * load, the load's hidden table goes too, and its closed table opens again.
-   * <li>If the table is gone but its id has existed, the drop counts as a repetition.
+   *   <li>A table in a staged commit is refused, unless it is a patch whose rows were lost without
+   *       an heir: dropping that lets its commit end.
+   *   <li>A table that SQL defines, unless it is hidden, is refused while it is in use, and is
+   *       purged if SQL has dropped it.
+   *   <li>Any other table is removed, with what is kept of its earlier states. If it takes part in
+   *       a load, the load's hidden table goes too, and its closed table opens again.
+   *   <li>If the table is gone but its id has existed, the drop counts as a repetition.
    * </ul>
    */
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param global its place in the Raft group of the global directory
  * @param region its place in the Raft group of its region's directory
  * @param stalls its work that does not advance. The other controllers pass this on to their nodes,
- * because a witness region has no nodes
+ *     because a witness region has no nodes
  */
 public record ControllerReport(
     String clusterName,

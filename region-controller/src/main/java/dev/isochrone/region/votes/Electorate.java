@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param controllers all that stay in the cluster
  * @param seats the answers, by controller. Each gives the controller's disk, role and term, and the
- * members that it knows
+ *     members that it knows
  */
 public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats) {
   public Electorate {
@@ -120,15 +120,16 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   /**
    * Whether the controllers may restore the directory without an operator. The majority must be
    * gone for good, and the restore must lose no commit that still exists. So all of this must hold:
+   *
    * <ol>
-   * <li>There is no majority.
-   * <li>Every controller answers, and expects no former disk back. So each missing vote is on a
-   * disk that another one has replaced.
-   * <li>Every member is a disk of one of these controllers. Otherwise the second condition says
-   * nothing about that member, and its vote could return.
-   * <li>Waiting gains nothing: no log remains, or the remaining one has every commit.
-   * <li>No member runs without answering as a voter. Such a member has only yet to learn of its
-   * admission, so its vote is not lost.
+   *   <li>There is no majority.
+   *   <li>Every controller answers, and expects no former disk back. So each missing vote is on a
+   *       disk that another one has replaced.
+   *   <li>Every member is a disk of one of these controllers. Otherwise the second condition says
+   *       nothing about that member, and its vote could return.
+   *   <li>Waiting gains nothing: no log remains, or the remaining one has every commit.
+   *   <li>No member runs without answering as a voter. Such a member has only yet to learn of its
+   *       admission, so its vote is not lost.
    * </ol>
    */
   public boolean isRestorable() {

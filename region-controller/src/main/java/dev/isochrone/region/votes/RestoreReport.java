@@ -12,7 +12,7 @@ import java.util.List;
  * @param nodes those whose copies were read
  * @param missingNodes those with partitions that did not answer
  * @param missingRegions those of which no node answered; the restore begins their departure from
- * the cluster
+ *     the cluster
  * @param isComplete whether a voting controller's log proves that no committed change is missing
  */
 public record RestoreReport(

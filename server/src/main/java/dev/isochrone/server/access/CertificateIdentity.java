@@ -20,6 +20,7 @@ import javax.naming.ldap.Rdn;
 final class CertificateIdentity {
   /** The numbers by which X.509 tags the kinds of alternative names, here and in {@code URI}. */
   private static final int DNS_NAME = 2;
+
   private static final int URI = 6;
 
   private CertificateIdentity() {}

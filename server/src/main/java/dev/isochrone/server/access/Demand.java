@@ -17,14 +17,14 @@ import java.util.stream.Stream;
  * What one request needs from its caller, and how it appears in the audit log.
  *
  * @param actions all must be permitted on the target. Without any, the caller must be known, and
- * must be allowed to see the target's table if it has one
+ *     must be allowed to see the target's table if it has one
  * @param level the lowest level of the audit log that records the request if it is permitted
  * @param keys given a number, encodes the keys of at most that many of the request's first rows;
- * called only for the audit log
+ *     called only for the audit log
  * @param detail for the audit log, what the request concerns besides a table, such as a node or a
- * grant; may be empty
+ *     grant; may be empty
  * @param session the id of the request's write session, which must be the caller's; 0 if it has
- * none
+ *     none
  */
 public record Demand(
     Set<Action> actions,

@@ -97,7 +97,7 @@ public final class Logins implements AutoCloseable {
    * The key under which the check of a password is remembered.
    *
    * @param key what the cluster stores of the user's password. A new password changes it, so
-   * earlier successes no longer match
+   *     earlier successes no longer match
    * @param password a keyed hash of the password that was tried
    */
   private record Attempt(String user, String address, PasswordKey key, HashCode password) {}

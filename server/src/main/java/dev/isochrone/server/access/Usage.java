@@ -55,7 +55,7 @@ public final class Usage {
    * Returns the uses that the policy would not permit.
    *
    * @param tables gives the target that stands for all rows of a table; empty if the table does not
-   * exist
+   *     exist
    */
   public Losses losses(AccessPolicy policy, Function<TableName, Optional<Target>> tables) {
     Map<Identity, Rights> rightsByCaller = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param bytesMax the oldest files are removed when all together are larger
  * @param secretFile the audit log shows row keys only as keyed hashes, and this file has the secret
- * of these hashes. If empty, the node creates its own
+ *     of these hashes. If empty, the node creates its own
  */
 public record AuditConfig(AuditLevel level, long bytesMax, Optional<Path> secretFile) {
   public static final AuditConfig DEFAULT =

@@ -69,12 +69,16 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   // Only the writer uses these.
   private final Deque<AuditEntry> unwritten = new ArrayDeque<>();
+
   /** How many of the {@code failures} a record has reported already. */
   private long recordedFailures;
+
   /** The number of the file that was the newest when old files were last removed. */
   private long trimmedAtFile;
+
   /** Whether the secret is loaded, and the end of the chain on disk is found. */
   private boolean isRecovered;
+
   private boolean isFailing;
 
   private AuditLog(

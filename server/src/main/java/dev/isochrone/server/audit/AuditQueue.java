@@ -44,11 +44,13 @@ final class AuditQueue {
   private final RefusalLimiter refusals;
   private final long[] bytes = new long[Kind.values().length];
   private List<Item> items = new ArrayList<>();
+
   /**
    * Whether the writer should skip its wait for more events: a change is queued, or a kind has used
    * an eighth of its limit.
    */
   private boolean isUrgent;
+
   private boolean isFailing;
   private boolean isClosed;
 

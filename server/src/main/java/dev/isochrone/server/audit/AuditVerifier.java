@@ -112,7 +112,7 @@ public final class AuditVerifier {
    * Checks beginnings, ends and gaps. Called once, after all sources.
    *
    * @param isPartial whether chains may begin anywhere. Otherwise a chain must begin at record 1,
-   * or where the node has removed all earlier records to stay within its size limit
+   *     or where the node has removed all earlier records to stay within its size limit
    */
   public Report finish(boolean isPartial) {
     // For each chain, the last record that is known to have been exported, by an export or a
@@ -185,20 +185,30 @@ public final class AuditVerifier {
   public final class Source {
     private final String name;
     private final Kind kind;
+
     /** The sequence number of the first record of each chain in this source. */
     private final Map<Chain, Long> firsts = new HashMap<>();
+
     private final Map<Chain, Long> lasts = new LinkedHashMap<>();
+
     /** The last record that a running node says it has written. */
     private final Map<Chain, Long> ends = new HashMap<>();
+
     private final Set<Chain> rewritten = new HashSet<>();
+
     /** The gaps that were reported for this source, each by the record that follows it. */
     private final Set<Map.Entry<Chain, Long>> gapsBefore = new HashSet<>();
+
     private final Set<String> causes = new HashSet<>();
+
     /** The file or source that the reports name. */
     private String place;
+
     private long line;
+
     /** For a running node, the record that was asked for first; 0 for all. */
     private long from;
+
     private boolean isComplete = true;
 
     private Source(String name, Kind kind) {

@@ -17,6 +17,7 @@ final class RefusalLimiter {
   static final long SUMMARY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long REFILL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int CALLERS_MAX = 8;
+
   /** Counts the refusals of all callers beyond the first {@code CALLERS_MAX}. */
   private static final Caller OTHERS = new Caller("", "", "refused");
 

@@ -36,6 +36,7 @@ final class ConfigTree {
 
   /** The names of the environment variables that have set values, by the paths of the values. */
   private final Map<String, String> variables = new HashMap<>();
+
   private Optional<JsonNode> root = Optional.empty();
 
   ConfigTree(Path file) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kmsEndpoint replaces the regional endpoint of AWS KMS
  * @param regionKeys the file with the region's encrypted data keys, in a cluster without
- * controllers
+ *     controllers
  * @param rewriteAtStart whether a start first encrypts the whole disk with the current data key
  */
 public record EncryptionPart(

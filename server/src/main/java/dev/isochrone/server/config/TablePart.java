@@ -81,6 +81,7 @@ public record TablePart(
     @Nullable String ttl) {
 
   private static final String BY_HOME = "by-home";
+
   /**
    * A ttl with a duration: group 1 is the optional column, and group 2 the duration, which begins
    * with a digit. A text that does not match is {@code none} or only a column.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the server's private key
  * @param clientCa the certificate authorities of clients; absent: the same as {@code ca}
  * @param serverNames the alternative names in certificates by which servers recognise each other;
- * {@code *} is a wildcard
+ *     {@code *} is a wildcard
  * @param crl lists of revoked certificates
  */
 public record TlsPart(

@@ -22,9 +22,9 @@ import java.util.SortedMap;
  * that DDL does not pay for them.
  *
  * @param movedHomes the rows that have moved away from the home that their table gives them, by
- * table id
+ *     table id
  * @param state these parts in the encoding in which controllers store them; empty before format
- * level 4
+ *     level 4
  */
 record DirectoryAnnex(
     SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> movedHomes,

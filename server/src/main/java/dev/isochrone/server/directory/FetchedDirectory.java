@@ -20,11 +20,11 @@ import java.util.function.IntSupplier;
  * @param globalVersion version of the global directory it is based on
  * @param regionVersion version of the region directory it is based on
  * @param states both directories as controllers store them; controllers that have lost their disks
- * are restored from these
+ *     are restored from these
  * @param access the users, roles and grants; only servers get them
  * @param history the last changes of the tables' definitions, for backups
  * @param keys the region's encryption keys, wrapped by a key outside the cluster; empty if it has
- * none
+ *     none
  */
 public record FetchedDirectory(
     Directory directory,
@@ -40,7 +40,7 @@ public record FetchedDirectory(
    * Encoded directories; empty in copies from the first release, and if they are very large.
    *
    * @param annex the parts of the global directory that can be large and seldom change: moved
-   * homes, the access policy and subjects. They are sent and stored only when they change
+   *     homes, the access policy and subjects. They are sent and stored only when they change
    */
   public record States(Bytes global, Bytes annex, Bytes region) {
     public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);

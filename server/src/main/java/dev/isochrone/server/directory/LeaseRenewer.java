@@ -58,20 +58,26 @@ public final class LeaseRenewer {
 
   /** The controllers that have a request outstanding. Each has at most one. */
   private final Set<Address> unanswered = new HashSet<>();
+
   /**
    * The controller that granted last; null before the first grant, and after it has failed to
    * grant.
    */
   private @Nullable Address leader;
+
   /** When all controllers are asked, if the leader's request is still unanswered. */
   private TimeLimit leaderLimit;
+
   /**
    * The version of this node's global directory. A leader that has not reached it grants no lease.
    */
   private long knownGlobal;
+
   private List<RegionEntry> otherRegions = List.of();
+
   /** Counts the ticks of the node's start, to ask the nodes of other regions in turn. */
   private int startTicks;
+
   private boolean isTicking;
   private boolean wasGranted;
   private boolean hadLease = true;

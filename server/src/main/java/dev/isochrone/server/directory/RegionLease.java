@@ -46,7 +46,7 @@ public final class RegionLease {
    * What a request is checked against.
    *
    * @param obeyed the policy in force. A newer policy takes over only with the next grant, so that
-   * turning leases on stops no request. Turning them off takes effect at once
+   *     turning leases on stops no request. Turning them off takes effect at once
    * @param askedNanos when the node asked for its newest grant
    * @param lastFailover the home version of the region's last failover that the node has heard of
    */
@@ -91,9 +91,9 @@ public final class RegionLease {
    * they are sent away in two cases:
    *
    * <ul>
-   * <li>The node has heard of a failover that its directory lacks.
-   * <li>The node has never had a grant, or its lease has run out and it asked for its last grant at
-   * least {@code PATIENCE} ago. During a shorter lack of grants, requests wait instead.
+   *   <li>The node has heard of a failover that its directory lacks.
+   *   <li>The node has never had a grant, or its lease has run out and it asked for its last grant
+   *       at least {@code PATIENCE} ago. During a shorter lack of grants, requests wait instead.
    * </ul>
    *
    * @param homeVersion that of the node's directory

@@ -23,10 +23,10 @@ import java.util.function.ToIntFunction;
  * has sent recently, and a request names what its node has, by digests. An answer has three parts:
  *
  * <ul>
- * <li>The tables travel as a delta: only those that have changed.
- * <li>The <b>annex</b>, a {@link DirectoryAnnex}, has the other large parts, such as moved homes
- * and the access policy. It travels only if it has changed.
- * <li>The rest, the <b>core</b>, travels as {@link Differences} of bytes.
+ *   <li>The tables travel as a delta: only those that have changed.
+ *   <li>The <b>annex</b>, a {@link DirectoryAnnex}, has the other large parts, such as moved homes
+ *       and the access policy. It travels only if it has changed.
+ *   <li>The rest, the <b>core</b>, travels as {@link Differences} of bytes.
  * </ul>
  *
  * <p>A node whose last answer is no longer known gets everything. The fields that are functions

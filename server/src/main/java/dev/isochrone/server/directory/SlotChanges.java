@@ -68,7 +68,7 @@ public final class SlotChanges {
    * Splits the partition {@code id}.
    *
    * @param isFork whether the child begins in its parent's Raft log, with its parent's files.
-   * Otherwise it gets a log of its own
+   *     Otherwise it gets a log of its own
    */
   private static Layout halve(Layout layout, int id, boolean isFork) {
     PartitionEntry parent = layout.partition(id);

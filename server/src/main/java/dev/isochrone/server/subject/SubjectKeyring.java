@@ -61,6 +61,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
 
   private final Map<Long, SubjectKey> keys = new ConcurrentHashMap<>();
+
   /**
    * Why the last attempt failed, by subject id. The node may still have the key from an earlier
    * one.
@@ -224,7 +225,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
    * wrapping a dummy byte. Blocks.
    *
    * @throws WrappingKeyException the key service, or the file system's directory of keys, does not
-   * tell
+   *     tell
    */
   public boolean wrappingKeyExists(Subject subject) throws WrappingKeyException {
     try {

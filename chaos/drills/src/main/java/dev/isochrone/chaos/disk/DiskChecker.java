@@ -42,6 +42,7 @@ import java.util.TreeMap;
 public final class DiskChecker {
 
   private final List<PartitionLog> logs;
+
   /**
    * For each region, its rows once for each set of replicas. Copy i combines the i-th replica of
    * every partition.

@@ -52,16 +52,20 @@ final class Operator implements AutoCloseable {
   private final Servers servers;
   private final Recorder recorder;
   private final Consumer<String> journal;
+
   /**
    * Runs the commands, and records those that give a region's rows to other regions, with the
    * writes that their previews announce as lost. The checker needs that to tell an announced loss
    * from a bug.
    */
   private final Takeovers takeovers;
+
   private final StopSignal closed = new StopSignal();
   private final List<Future<?>> stories = new CopyOnWriteArrayList<>();
+
   /** The last run of each command line. Its result is whether the command has succeeded. */
   private final Map<String, Future<Boolean>> commands = new ConcurrentHashMap<>();
+
   private final List<Finding> defects = new CopyOnWriteArrayList<>();
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();

@@ -130,7 +130,7 @@ final class Recovery {
    * serves.
    *
    * @param repairs whether to run the commands that {@code status} names; stopped servers are
-   * started in either case
+   *     started in either case
    */
   private Optional<String> look(boolean repairs) throws IOException, InterruptedException, Broken {
     Directory directory;

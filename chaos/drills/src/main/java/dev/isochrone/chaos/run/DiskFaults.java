@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 final class DiskFaults {
   private final LocalDeployment deployment;
   private final Consumer<CheckResult> checkResults;
+
   /** The servers that run with a replaced disk now. */
   private final SortedSet<String> affected = new TreeSet<>();
 

@@ -73,8 +73,10 @@ public final class DrillRun {
   private final Drill drill;
   private final Params params;
   private final Provenance provenance;
+
   /** In the order of the letters by which the drill names them, A first. */
   private final List<Region> regions;
+
   private final Recorder recorder;
   private final List<Phase> phases = new ArrayList<>();
   private final List<CheckResult> checkResults = new ArrayList<>();

@@ -61,6 +61,7 @@ final class HomeChanges implements AutoCloseable {
   private final StepKills stepKills;
   private final Consumer<CheckResult> checkResults;
   private @Nullable IsochroneClient client;
+
   /** How many splits the drill has ordered. It also chooses the next partition to split. */
   private int splits;
 

@@ -48,6 +48,7 @@ final class KillPlanner {
   private final Map<Protocol.Step, Boolean> open = new LinkedHashMap<>();
 
   private final SortedMap<Region, Server> leaders = new TreeMap<>();
+
   /** The servers that were killed, and have not logged yet that they serve again. */
   private final Set<Server> away = new HashSet<>();
 

@@ -44,7 +44,7 @@ import java.util.function.Predicate;
  *
  * @param workloads learn which writes the preview of a removal named as possibly lost
  * @param stepKills kills servers at the steps of a protocol, on other threads, if the drill has
- * that fault
+ *     that fault
  */
 record RegionChanges(
     DrillRun.Params params,

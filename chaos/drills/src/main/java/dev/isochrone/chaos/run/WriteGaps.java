@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param nanos the longest gap during which a majority of the old nodes was up
  * @param withoutMajorityNanos the longest gap that overlaps the kill of another node during a
- * replacement, so that nothing could be written until that node was back
+ *     replacement, so that nothing could be written until that node was back
  */
 record WriteGaps(long nanos, long withoutMajorityNanos) {
   /** An election takes up to 3 s; a change of the members may add 2 s. */
@@ -33,7 +33,7 @@ record WriteGaps(long nanos, long withoutMajorityNanos) {
    * Measures the writes to the rows of a region.
    *
    * @param home the drill's first region, A. It is the home of all rows of the workload {@code
-   * registers}, and of its own key in the workload {@code inserts}
+   *     registers}, and of its own key in the workload {@code inserts}
    * @param fromNanos ignores earlier writes
    * @param toNanos ignores later writes
    */
@@ -74,7 +74,7 @@ record WriteGaps(long nanos, long withoutMajorityNanos) {
    * Checks that writes paused no longer than for an election.
    *
    * @param before the gaps without faults; they are added to the limit, so that a slow machine does
-   * not cause a failure
+   *     not cause a failure
    */
   CheckResult check(WriteGaps before) {
     Figures figures =

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * @param rounds how often the whole sequence of faults is repeated, at least 1
  * @param limits maximum recovery times
  * @param commitsMin the number of commits that a run needs. While it has fewer, it adds rounds, and
- * if these don't suffice, it is inconclusive; 0 for no minimum
+ *     if these don't suffice, it is inconclusive; 0 for no minimum
  * @param cluster the size of a cluster for this drill alone; empty for the usual, shared one
  */
 public record Drill(

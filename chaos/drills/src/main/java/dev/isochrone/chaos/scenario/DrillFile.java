@@ -47,7 +47,7 @@ public record DrillFile(
    * Maximum recovery times.
    *
    * @param answered by workload, how long the clients of a region may get no answer, beyond the
-   * longest wait without faults
+   *     longest wait without faults
    * @param healed from the end of the last fault until every server serves again
    * @param settled from the end of the workloads until every region has every change
    */

@@ -121,7 +121,7 @@ public sealed interface Fault {
    * region is back and has handed in its late writes.
    *
    * @param heir empty for the region's standby. Only a failover to the standby keeps transactions
-   * over several regions whole
+   *     over several regions whole
    */
   record FailOver(int region, OptionalInt heir) implements ChangeHomes {
     public FailOver {

@@ -103,7 +103,7 @@ record FinalState(WorkloadContext context, Region region, Table table) {
    * regions.
    *
    * @param historyKey turns a row's key, with the workload's name before it, into the key under
-   * which the history has the operations on that row
+   *     which the history has the operations on that row
    */
   List<FailoverChecker.LateWrite> lateWrites(UnaryOperator<String> historyKey)
       throws RefusedException {

@@ -32,8 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class IndexWorkload implements WorkloadDefinition {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
   private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
+
   /** Workers choose among this many of the newest owners and names. */
   private static final int NEWEST = 3;
+
   private static final String ITEMS = "items";
   private static final List<Mode> MODES = List.of(Mode.values());
 

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatedRows implements WorkloadDefinition {
   private static final String NAME = "rows";
+
   /** The number of this workload's first worker in the recorded history. */
   private static final int FIRST_PROCESS = 5_000;
 
@@ -60,8 +61,10 @@ public final class OperatedRows implements WorkloadDefinition {
   private final WorkloadContext context;
   private final ClientConfig patient;
   private final List<Endpoint> nodes;
+
   /** The round's failovers and forgets, which may have lost writes. */
   private List<Takeover> takeovers = List.of();
+
   private Optional<WorkloadParams> settled = Optional.empty();
 
   /**
@@ -69,7 +72,7 @@ public final class OperatedRows implements WorkloadDefinition {
    *
    * @param params its first region must stay in the cluster
    * @param nodes each gets a worker that sends only to this node, to notice a former home that
-   * still serves
+   *     still serves
    */
   public OperatedRows(WorkloadParams params, List<Endpoint> nodes) {
     this.context = new WorkloadContext(NAME, FIRST_PROCESS, params);
@@ -111,6 +114,7 @@ public final class OperatedRows implements WorkloadDefinition {
   private final class Writer implements WorkerPool.Iteration {
     private final WorkerContext worker;
     private final Region home;
+
     /** An inserted key that a later iteration may delete; null if there is none. */
     private @Nullable String inserted;
 
@@ -232,7 +236,7 @@ public final class OperatedRows implements WorkloadDefinition {
    * Notes how the round has ended, which the checks need to know.
    *
    * @param settled the parameters for clients of the cluster as it is now; empty if the cluster has
-   * not recovered, so that its rows prove nothing
+   *     not recovered, so that its rows prove nothing
    */
   public void onEnd(List<Takeover> takeovers, Optional<WorkloadParams> settled) {
     this.takeovers = List.copyOf(takeovers);

@@ -18,8 +18,8 @@ import java.util.Set;
  * whether it has committed.
  *
  * @param tenant the tenant that this client serves, from 1 to {@code tenants}; each lives in
- * another region. The next {@code tenants} ids are a second tenant for each region, which receives
- * the transfers
+ *     another region. The next {@code tenants} ids are a second tenant for each region, which
+ *     receives the transfers
  */
 record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
   static final Duration TIMEOUT = Duration.ofSeconds(5);

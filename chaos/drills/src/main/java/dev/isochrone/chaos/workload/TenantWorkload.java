@@ -52,8 +52,10 @@ final class TenantWorkload implements WorkloadDefinition {
 
   private final WorkloadContext context;
   private final Set<Long> orderIds = ConcurrentHashMap.newKeySet();
+
   /** The highest price that a write has returned. No read that begins later may see a lower one. */
   private final AtomicLong acknowledgedPrice = new AtomicLong();
+
   private final AtomicLong attempts = new AtomicLong();
   private final AtomicLong moves = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();

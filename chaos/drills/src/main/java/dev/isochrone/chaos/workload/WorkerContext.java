@@ -19,11 +19,14 @@ import java.util.random.RandomGeneratorFactory;
 final class WorkerContext {
   /** The worker's number, which the history calls its process. */
   private final int process;
+
   private final RecordingExecutor executor;
   private final RandomGenerator random;
   private Region region;
+
   /** The name of its session in the history; empty until the first {@code moveTo}. */
   private String session = "";
+
   private int values;
 
   WorkerContext(int process, Region region, long seed, RecordingExecutor executor) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param recorder records the operations for the checkers; shared by all workloads of the run
  * @param seed seed of all random decisions
  * @param keepsTables whether to keep tables when the workload is closed, for a later check of the
- * disks
+ *     disks
  */
 public record WorkloadParams(
     ClientConfig client, List<Region> regions, Recorder recorder, long seed, boolean keepsTables) {

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param epoch the home epoch that the failover gave to its rows
  * @param orderedNanos when the failover was ordered
  * @param fencedNanos from when on the region is fenced: it must not serve requests that begin later
- * in its old epoch
+ *     in its old epoch
  */
 public record FailedRegion(
     String name, int origin, int epoch, Preview preview, long orderedNanos, long fencedNanos) {

@@ -252,7 +252,7 @@ public final class FailoverChecker {
    * heir's history need not explain it.
    *
    * @param since when the first lost write began, or when the failover was ordered if that is
-   * earlier
+   *     earlier
    */
   private boolean isDoubtful(Operation operation, long since) {
     List<ObservedVersion> shown;

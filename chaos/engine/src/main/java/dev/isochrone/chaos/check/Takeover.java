@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param origin the origin of that region
  * @param lostAfter the preview said that the region's writes after this time may be lost; empty if
- * it named no write of the table
+ *     it named no write of the table
  * @param isFenced whether leases were in force, so that the region stops before its heir begins
  * @param isGone whether the region lost its disks or left, so that its late writes leave no record
  * @param orderedNanos when the drill gave the command

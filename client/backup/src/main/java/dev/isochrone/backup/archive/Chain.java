@@ -23,10 +23,10 @@ import java.util.List;
  * @param id unique in its backup
  * @param from the moment of the base
  * @param upTo the files have all changes up to this time. MAX for a chain without a feed, until it
- * ends
+ *     ends
  * @param lastChange the time of the last change in the files; MIN if there is none. A chain of a
- * multi-master table that has a feed sets it to {@code from} when the base is complete, so there
- * MIN marks a chain without a feed
+ *     multi-master table that has a feed sets it to {@code from} when the base is complete, so
+ *     there MIN marks a chain without a feed
  * @param resume continues the scan of the base
  * @param token continues the feed; empty if the feed begins at {@code from}
  */

@@ -14,8 +14,8 @@ import java.util.List;
  * @param runs the chain's own files, in their order
  * @param bytes the total size of the chain's own files
  * @param earlier the names of files of another chain that come first. Only a {@link Branch} that is
- * being restored has any. A branch continues a chain with the changes of the healthy homes while
- * other homes are away
+ *     being restored has any. A branch continues a chain with the changes of the healthy homes
+ *     while other homes are away
  */
 public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
   static final ChainFiles NONE = new ChainFiles(List.of(), 0);

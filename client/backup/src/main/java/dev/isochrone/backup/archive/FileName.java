@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * <b>catalog</b> is a copy of the cluster's definitions.
  *
  * @param id of the chain or catalog. The backup's manifest, which lists the files that count, has
- * not used the ids above its last one
+ *     not used the ids above its last one
  * @param index the file's position in its chain; 0 for a catalog
  * @param writer the id of the backup's writer that created the file
  */

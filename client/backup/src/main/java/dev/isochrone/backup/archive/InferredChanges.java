@@ -46,6 +46,7 @@ final class InferredChanges {
 
   /** When each name became free, because its table was dropped or replaced within the gap. */
   private final Map<TableName, HlcTimestamp> freedNames = new HashMap<>();
+
   private final List<TableHistory.Change> changes = new ArrayList<>();
   private final List<SavedHistory.Doubt> doubts = new ArrayList<>();
 
@@ -106,9 +107,10 @@ final class InferredChanges {
    * table's use or the gap ends. The first change is dated as follows:
    *
    * <ul>
-   * <li>A table that existed before changes at the gap's start. In doubt, it keeps its old
-   * definition until the doubt ends.
-   * <li>A new table appears at the earliest possible time. In doubt, it appears at the gap's start.
+   *   <li>A table that existed before changes at the gap's start. In doubt, it keeps its old
+   *       definition until the doubt ends.
+   *   <li>A new table appears at the earliest possible time. In doubt, it appears at the gap's
+   *       start.
    * </ul>
    *
    * @param end when the table went out of use; MAX if it is still in use

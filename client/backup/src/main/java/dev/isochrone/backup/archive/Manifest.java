@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * backup process can be killed at any point.
  *
  * @param writer the id of the writer that continues the backup; any other writer stops when it sees
- * this
+ *     this
  * @param readAt the time of the last catalog that was read. Later tables are not known
  * @param floor earlier moments were pruned, or precede the backup
  * @param lastId the greatest id that any chain or catalog has got
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * @param tables by their ids
  * @param history when tables were created, altered and dropped
  * @param branches the changes that were saved while regions were away. A table's chain stops while
- * one of its homes is away, so a <b>branch</b> continues it with the changes of the other homes
+ *     one of its homes is away, so a <b>branch</b> continues it with the changes of the other homes
  */
 public record Manifest(
     long number,

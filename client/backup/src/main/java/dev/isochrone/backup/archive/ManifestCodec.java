@@ -20,12 +20,12 @@ import java.util.TreeMap;
  * of which later releases have added the last two:
  *
  * <ol>
- * <li>The head: the catalogs (saved copies of the cluster's definitions), and the tables with their
- * chains. A chain is a full copy of a table, followed by its changes.
- * <li>The history of the tables' definitions, and the doubts: spans of time in which a table may
- * lack versions of a lost region.
- * <li>The branches, up to the end of the bytes. A branch continues a chain with the changes of the
- * other homes while one home is away.
+ *   <li>The head: the catalogs (saved copies of the cluster's definitions), and the tables with
+ *       their chains. A chain is a full copy of a table, followed by its changes.
+ *   <li>The history of the tables' definitions, and the doubts: spans of time in which a table may
+ *       lack versions of a lost region.
+ *   <li>The branches, up to the end of the bytes. A branch continues a chain with the changes of
+ *       the other homes while one home is away.
  * </ol>
  */
 final class ManifestCodec {

@@ -20,7 +20,7 @@ public record SavedRows(HlcTimestamp upTo, List<Row> rows) {
    *
    * @param key encoded by {@code KeyTuple}
    * @param payloads none for a deletion, and several for siblings. Each is an encoded document,
-   * which may be encrypted with the key of its subject
+   *     which may be encrypted with the key of its subject
    */
   public record Row(Bytes key, HlcTimestamp time, List<Bytes> payloads) {
     /** About its size in memory. */

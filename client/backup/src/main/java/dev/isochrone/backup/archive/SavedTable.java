@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param spec its last known definition, under its own name also after a drop
  * @param since before this time, the table had no rows that belong into this backup. MIN if it is
- * older than the backup
+ *     older than the backup
  * @param until when it was dropped or replaced, or left this backup; MAX if it has not
  * @param chains the oldest first
  */

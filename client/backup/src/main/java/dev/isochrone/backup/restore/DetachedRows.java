@@ -43,6 +43,7 @@ final class DetachedRows {
   private final Map<Integer, Map<Key, Document>> nulls = new HashMap<>();
 
   private final SetMultimap<Index, Key> changed = HashMultimap.create();
+
   /** The new index entries, which replace the saved entries of the changed rows. */
   private final Map<IndexPart, Map<Key, List<Document>>> entries = new HashMap<>();
 
@@ -53,14 +54,15 @@ final class DetachedRows {
    * the nodes, so it can neither evaluate expressions nor choose homes.
    *
    * <p>The key's columns must be nullable plain fields, and none of these may depend on them:
+   *
    * <ul>
-   * <li>a check
-   * <li>a foreign key that refers to them
-   * <li>a {@code MATCH FULL} key that would become partly null
-   * <li>an index whose new entries the restore can't compute: it has an expression or a predicate,
-   * is inverted, or has keys that begin with the name of a residency domain
-   * <li>a unique index that has these columns only outside its keys, so that the restore can't be
-   * sure that the new entries are unique
+   *   <li>a check
+   *   <li>a foreign key that refers to them
+   *   <li>a {@code MATCH FULL} key that would become partly null
+   *   <li>an index whose new entries the restore can't compute: it has an expression or a
+   *       predicate, is inverted, or has keys that begin with the name of a residency domain
+   *   <li>a unique index that has these columns only outside its keys, so that the restore can't be
+   *       sure that the new entries are unique
    * </ul>
    */
   static Optional<String> findObstacle(Schema schema, Reference reference) {

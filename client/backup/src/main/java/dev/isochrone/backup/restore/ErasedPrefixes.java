@@ -39,6 +39,7 @@ final class ErasedPrefixes {
 
   /** The time of the latest erasure of each prefix, by its digest. */
   private final Map<Key, HlcTimestamp> times = new HashMap<>();
+
   private HlcTimestamp last = HlcTimestamp.MIN;
 
   ErasedPrefixes(List<ErasureScope.Field> key, UnaryOperator<Key> digest) {

@@ -26,6 +26,7 @@ import java.util.function.BiPredicate;
 final class ErasedRows {
   /** The moment to which the backup is restored. */
   private final HlcTimestamp moment;
+
   /** One test for each erasure: whether it covers the version with this key and time. */
   private final List<BiPredicate<Key, HlcTimestamp>> byKey;
 

@@ -67,6 +67,7 @@ final class ErasurePlan {
 
   /** The saved rows to restore, by table id. A table has one part for each residency domain. */
   private final ListMultimap<Integer, Selection.Part> parts;
+
   private final List<Backup> backups;
   private final PartReader reader;
   private final RestoreOrder order;

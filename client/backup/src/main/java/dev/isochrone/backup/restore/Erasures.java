@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 final class Erasures {
   /** The cluster from which the backups were taken. */
   private final ClusterId source;
+
   private final Map<Kind, ErasedPrefixes> byScope = new HashMap<>();
   private final NamedErasures byName;
 
@@ -55,7 +56,7 @@ final class Erasures {
    * What a group of erasures has in common.
    *
    * @param homes present only for erasures that follow foreign keys. If their prefixes are unique
-   * only within a residency domain, it lists that domain's homes
+   *     only within a residency domain, it lists that domain's homes
    */
   private record Kind(ErasureScope scope, Optional<String> homes) {
     ErasedPrefixes newPrefixes() {

@@ -38,7 +38,7 @@ final class NamedErasures {
    *
    * @param components the number of key columns in the erased prefixes
    * @param around the catalogs that may have been in force; none for erasures in another cluster
-   * than that of the backup
+   *     than that of the backup
    * @param isRecent whether the cluster's present directory may have been in force
    */
   private record Group(
@@ -48,6 +48,7 @@ final class NamedErasures {
   private final ClusterId source;
   private final Directory cluster;
   private final Map<Manifest.SavedCatalog, Directory> directories = new HashMap<>();
+
   /**
    * For each group, the digests of its erased key prefixes, each with the time of its last erasure.
    */
@@ -160,13 +161,13 @@ final class NamedErasures {
    * to take its place. The first case that applies decides:
    *
    * <ol>
-   * <li>The directory is of the source cluster, and has the saved table. Then only that table
-   * counts. It is known by its first id, which loads don't change.
-   * <li>{@code named} is marked as restored. Then both must have the same root, the original table
-   * from which restored copies descend.
-   * <li>The saved table has a definition of SQL. Then both must have the same definition id, a
-   * random number that survives restores and renames.
-   * <li>Otherwise both must have the same name.
+   *   <li>The directory is of the source cluster, and has the saved table. Then only that table
+   *       counts. It is known by its first id, which loads don't change.
+   *   <li>{@code named} is marked as restored. Then both must have the same root, the original
+   *       table from which restored copies descend.
+   *   <li>The saved table has a definition of SQL. Then both must have the same definition id, a
+   *       random number that survives restores and renames.
+   *   <li>Otherwise both must have the same name.
    * </ol>
    */
   private boolean continues(TableSpec named, TableSpec saved, Directory directory) {

@@ -31,12 +31,12 @@ import java.util.stream.Collectors;
  * of the rows whose home is eu-west.
  *
  * @param moment the last moment that the backup has for all homes; that of the restore if no rows
- * are older
+ *     are older
  * @param away the regions whose latest rows are missing; empty if no rows are older
  * @param directory the first directory that was saved after {@code moment}; it tells the rows'
- * homes
+ *     homes
  * @param globalTables the ids of the global tables with an away home. Such a table stores each row
- * under every home, and all of these are older, so that they agree
+ *     under every home, and all of these are older, so that they agree
  */
 record OlderRows(
     HlcTimestamp moment, Set<Region> away, Directory directory, Set<Integer> globalTables) {
@@ -45,7 +45,7 @@ record OlderRows(
    *
    * @param backups as they were read, so their moments are those with the rows of all homes
    * @param selection the tables and the moment to restore, chosen from these backups {@linkplain
-   * Backup#without without} the regions
+   *     Backup#without without} the regions
    */
   static OlderRows of(List<Backup> backups, Selection selection, Set<Region> away)
       throws IOException {

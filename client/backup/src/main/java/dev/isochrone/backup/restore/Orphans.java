@@ -86,11 +86,12 @@ final class Orphans {
   /**
    * Goes through the saved versions of the children up to the moment. The last version of each row
    * decides:
+   *
    * <ul>
-   * <li>After a deletion, a row that was an orphan stays one, but no longer exists at the moment.
-   * <li>A version that refers to an erased parent makes the row an orphan, unless that version is
-   * erased itself, and so is left out of the restore anyway.
-   * <li>After any other version, the row is no orphan.
+   *   <li>After a deletion, a row that was an orphan stays one, but no longer exists at the moment.
+   *   <li>A version that refers to an erased parent makes the row an orphan, unless that version is
+   *       erased itself, and so is left out of the restore anyway.
+   *   <li>After any other version, the row is no orphan.
    * </ul>
    *
    * @param erased the erased rows of the child table

@@ -53,11 +53,13 @@ final class PartReader {
       Key key, HlcTimestamp time, Optional<Document> document, boolean isOfErasedSubject) {}
 
   private final HlcTimestamp moment;
+
   /**
    * Hides the later versions of rows that are restored to an earlier moment, because their home was
    * away.
    */
   private final OlderRows older;
+
   private final SavedSubjects subjects;
   private final SubjectCipher cipher;
 

@@ -19,7 +19,7 @@ import java.util.function.BinaryOperator;
  * Translates the regions of a backup to those of the cluster into which it is restored. Pure.
  *
  * @param successors for a region of the backup, the region that takes its place. A region without
- * an entry keeps its name
+ *     an entry keeps its name
  */
 public record RegionMap(Map<Region, Region> successors) {
   Region of(Region region) {

@@ -61,10 +61,10 @@ import java.util.function.Predicate;
  * these steps:
  *
  * <ol>
- * <li>It reads and checks every file before it writes anything.
- * <li>It creates the domains, users and grants, and the tables without their SQL definitions.
- * <li>It writes the rows and index entries as plain writes.
- * <li>It sets the SQL definitions and TTLs.
+ *   <li>It reads and checks every file before it writes anything.
+ *   <li>It creates the domains, users and grants, and the tables without their SQL definitions.
+ *   <li>It writes the rows and index entries as plain writes.
+ *   <li>It sets the SQL definitions and TTLs.
  * </ol>
  *
  * <p>The <b>order</b> is the operator's request. It names some tables, or is <b>whole</b> and takes
@@ -95,7 +95,7 @@ public final class Restore {
    * The outcome of a restore.
    *
    * @param wholeMoment earlier than {@code moment} if the rows of homes that were away are as of
-   * this time. Indexes need a repair in that case, and foreign keys a check
+   *     this time. Indexes need a repair in that case, and foreign keys a check
    * @param notes what differs from the cluster of the backup
    */
   public record Result(
@@ -112,11 +112,13 @@ public final class Restore {
   private final Catalog cluster;
   private final Marks marks;
   private final Selection selection;
+
   /**
    * The rows that come from an earlier moment than the others, because their home was away and the
    * backup lacks their later changes. Usually empty.
    */
   private final OlderRows older;
+
   private final SavedSubjects subjects;
   private final Erasures erasures;
   private final ErasurePlan erasurePlan;

@@ -11,7 +11,7 @@ import java.util.Set;
  * What an operator asks a restore to do.
  *
  * @param moment the time as of which the rows are restored. Empty for the newest one, or for that
- * of an unfinished restore
+ *     of an unfinished restore
  * @param tables the tables to restore: their new names by their old ones. Empty for all tables
  * @param regions the regions that take the place of the backup's regions
  * @param erasedSubjects subjects whose encryption keys were destroyed after the backup had ended

@@ -52,6 +52,7 @@ final class SavedMoment {
 
   /** The ordered tables that keep their names. */
   private final List<TableSpec> wanted = new ArrayList<>();
+
   /** The new names of the copies, by the ids of their saved tables. */
   private final SortedMap<Integer, TableName> copies = new TreeMap<>();
 
@@ -140,7 +141,7 @@ final class SavedMoment {
    * cluster lacks.
    *
    * @param marks the progress of earlier restores. Tables that an interrupted run of this restore
-   * has created don't count as present
+   *     has created don't count as present
    */
   Selection select(Directory cluster, List<RestoreMark> marks)
       throws BackupException, HoleException {
@@ -214,8 +215,8 @@ final class SavedMoment {
    * @param then the table's definition at the moment
    * @param name the name of the restored table
    * @throws HoleException if there is no such chain, or the backup can't restore that last moment.
-   * The hole always includes the ordered moment, so a caller that tries again outside the hole
-   * makes progress
+   *     The hole always includes the ordered moment, so a caller that tries again outside the hole
+   *     makes progress
    */
   private Selection.Part partOf(Backup backup, SavedTable saved, TableSpec then, TableName name)
       throws HoleException {

@@ -17,6 +17,7 @@ final class SeenValues {
   private final List<BloomFilter<CharSequence>> filters = new ArrayList<>();
 
   private final long firstCapacity;
+
   /** How many more texts the last filter takes. */
   private long room;
 

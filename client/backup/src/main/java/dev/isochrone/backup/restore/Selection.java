@@ -207,13 +207,13 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
    * name must have existed at the moment. The method begins with all moments, and removes:
    *
    * <ul>
-   * <li>For each backup, those outside its span of time, which is what {@code moments} gives for no
-   * tables. If everything is to be restored, also those at which any of its tables is not
-   * restorable.
-   * <li>For each ordered name, those at which the table with that name is not restorable. A name
-   * can mean different tables at different times, as after a drop and a new {@code CREATE TABLE}.
-   * Each such period is a {@code life}.
-   * <li>For each ordered name, those at which it means no table in any backup.
+   *   <li>For each backup, those outside its span of time, which is what {@code moments} gives for
+   *       no tables. If everything is to be restored, also those at which any of its tables is not
+   *       restorable.
+   *   <li>For each ordered name, those at which the table with that name is not restorable. A name
+   *       can mean different tables at different times, as after a drop and a new {@code CREATE
+   *       TABLE}. Each such period is a {@code life}.
+   *   <li>For each ordered name, those at which it means no table in any backup.
    * </ul>
    */
   private static RangeSet<HlcTimestamp> moments(List<Backup> backups, RestoreOrder order)

@@ -53,12 +53,12 @@ import java.util.function.LongSupplier;
  * <p>Each round takes these steps:
  *
  * <ol>
- * <li>It finds the regions that are away. A chain that waits for such a home gets a <b>branch</b>,
- * which follows only the other homes.
- * <li>It reads rows for all open chains and branches, in turns ({@link Round}).
- * <li>It reads the <b>catalog</b>, the cluster's definitions, and writes the rows to files.
- * <li>It begins and ends chains as the catalog demands ({@link ChainPlan}).
- * <li>It commits a new <b>manifest</b>, which names the files, and reports to the cluster.
+ *   <li>It finds the regions that are away. A chain that waits for such a home gets a
+ *       <b>branch</b>, which follows only the other homes.
+ *   <li>It reads rows for all open chains and branches, in turns ({@link Round}).
+ *   <li>It reads the <b>catalog</b>, the cluster's definitions, and writes the rows to files.
+ *   <li>It begins and ends chains as the catalog demands ({@link ChainPlan}).
+ *   <li>It commits a new <b>manifest</b>, which names the files, and reports to the cluster.
  * </ol>
  */
 public final class BackupWriter {
@@ -85,12 +85,12 @@ public final class BackupWriter {
    *
    * @param restorable the newest moment to which all tables can be restored
    * @param upTo the time by which the backup's age is judged. It is {@code restorable}, or earlier
-   * if the scans of tables without a feed, or the saved erasures, are overdue
+   *     if the scans of tables without a feed, or the saved erasures, are overdue
    * @param copying the tables whose base is being scanned
    * @param rows saved in this round
    * @param away the regions that are down or cut off
    * @param restorableWithout a later moment than {@code restorable}, which lacks the latest rows of
-   * the away regions
+   *     the away regions
    */
   public record Progress(
       Optional<HlcTimestamp> restorable,
@@ -116,6 +116,7 @@ public final class BackupWriter {
   private Manifest manifest;
   private Catalog catalog;
   private Set<Region> away;
+
   /** The away regions that this process still reaches. */
   private Set<Region> answering = Set.of();
 
@@ -432,13 +433,14 @@ public final class BackupWriter {
 
   /**
    * The time from which a table counts as not backed up:
+   *
    * <ul>
-   * <li>MAX if the table is gone and needs no more reading. It needs more only while its last chain
-   * with a base still follows a feed.
-   * <li>Without a complete base, the time since which the table belongs into the backup, but at
-   * least the floor.
-   * <li>With a feed, the time up to which the chain has its changes.
-   * <li>Without a feed, two scan intervals after its last scan.
+   *   <li>MAX if the table is gone and needs no more reading. It needs more only while its last
+   *       chain with a base still follows a feed.
+   *   <li>Without a complete base, the time since which the table belongs into the backup, but at
+   *       least the floor.
+   *   <li>With a feed, the time up to which the chain has its changes.
+   *   <li>Without a feed, two scan intervals after its last scan.
    * </ul>
    *
    * <p>The restorable moments alone would not show that a table is overdue, because an old scan and

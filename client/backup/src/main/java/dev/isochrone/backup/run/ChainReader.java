@@ -34,8 +34,10 @@ final class ChainReader {
 
   private final List<SavedRows.Row> rows = new ArrayList<>();
   private final HlcTimestamp savedUpTo;
+
   /** For each home, the time of its last change that this reader has seen. */
   private final Map<Region, HlcTimestamp> lastChanges = new HashMap<>();
+
   private Chain chain;
   private long bytes;
 

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * of the present.
  *
  * @param domain the residency domain whose rows are read; empty for the rows that no residency
- * domain binds
+ *     domain binds
  */
 public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
     implements BackupSource {

@@ -51,7 +51,7 @@ final class Round {
    *
    * @param outage knows the regions that are away; usually there are none
    * @param onUnreachable runs when a step was slow or has not reached a home. It looks for failed
-   * regions, which spares the later readers their timeouts
+   *     regions, which spares the later readers their timeouts
    */
   Round(List<ChainReader> readers, Outage outage, Runnable onUnreachable, Ticker ticker) {
     this.onUnreachable = onUnreachable;

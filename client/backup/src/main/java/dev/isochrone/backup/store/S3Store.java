@@ -43,6 +43,7 @@ final class S3Store implements ObjectStore {
   private final S3Client client;
   private final String bucket;
   private final String prefix;
+
   /**
    * Whether a deletion has shown that the bucket keeps versions. A deleted file then stays in the
    * bucket until {@code purge} destroys it.

@@ -43,17 +43,24 @@ public final class ByteLines {
   private final Detections detections;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private final Deque<RawLine> pushedBack = new ArrayDeque<>();
+
   /** The unread bytes of the buffer begin here, and end before {@code to}. */
   private int from;
+
   private int to;
   private long lineCount;
+
   /** While {@code skipTo} runs, the input seems to end before the line with this number. */
   private long endLine = Long.MAX_VALUE;
+
   private Optional<Charset> charset; // Empty while all lines were ASCII.
+
   /** The size of a code unit: 2 for UTF-16, otherwise 1. */
   private int unitBytes = 1;
+
   /** Whether a carriage return ends a line, too. */
   private boolean endsAtReturn;
+
   /**
    * Whether the last line ended at a carriage return. A line feed right after it is then skipped.
    */

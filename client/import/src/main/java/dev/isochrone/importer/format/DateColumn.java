@@ -26,12 +26,14 @@ import java.util.regex.Pattern;
 final class DateColumn {
   private static final String CLOCK =
       "(?<hour>\\d\\d?)(?<rest>:[\\d:.]++)(?:\\h?(?<half>[AaPp])[Mm])?";
+
   /** Groups 1, 3 and 4 are the parts of a date as they are written; group 2 is the separator. */
   private static final Pattern DATE =
       Pattern.compile(
           "(\\d{1,4}|[A-Za-z]{3,9})([-./ ]) ?(\\d\\d?|[A-Za-z]{3,9})[.,]?[-./ ](\\d{1,4})(?:(?:T|,? )"
               + CLOCK
               + "(?<zone>.*))?");
+
   private static final Pattern TIME = Pattern.compile(CLOCK);
   private static final Pattern ISO = Pattern.compile("\\d{4}-\\d\\d-\\d\\d(?:.\\d\\d[^AaPp]*)?");
 

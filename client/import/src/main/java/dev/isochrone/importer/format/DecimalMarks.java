@@ -20,12 +20,15 @@ final class DecimalMarks {
 
   private final boolean presumesPoint;
   private final Detections detections;
+
   /**
    * Whether any number has proved a decimal comma; {@code hasPoint} says the same of a decimal
    * point.
    */
   private boolean hasComma;
+
   private boolean hasPoint;
+
   /** Whether a decimal point was proved before any comma. Then 1.234 is a fraction. */
   private boolean isPointFirst;
 

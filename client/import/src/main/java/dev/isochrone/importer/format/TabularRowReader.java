@@ -35,8 +35,10 @@ public final class TabularRowReader implements RowReader {
   private final List<FieldDialect> dialects;
   private final Map<Integer, DateColumn> dates = new HashMap<>();
   private final DecimalMarks marks;
+
   /** Whether the reader has looked ahead to the end of the file. */
   private boolean hasSeenAll;
+
   private boolean mayBeTsv;
 
   /**

@@ -29,6 +29,7 @@ public final class TabularRowWriter implements RowWriter {
 
   private final FieldFormat format;
   private final TableSpec table;
+
   /**
    * Shows the stored fields under the names that their columns have in SQL now. Its {@code resolve}
    * turns the former name of a renamed column into the present one.
@@ -40,15 +41,19 @@ public final class TabularRowWriter implements RowWriter {
 
   /** The columns after the key, in the file's order, and spelled as the caller has given them. */
   private final Set<String> columns;
+
   /** The present names of {@code columns}, under which the documents have their values. */
   private final Set<String> listed;
+
   private final boolean ignoreUnlisted;
   private final Set<String> declared;
+
   /**
    * The types seen in each column that the table does not declare. The file does not preserve them,
    * so an import would read such values as text.
    */
   private final SortedMap<String, Set<ValueType>> undeclared = new TreeMap<>();
+
   private boolean isForSpreadsheet;
   private long formulaCells;
 

@@ -105,7 +105,7 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
    * The answer names the voters even without a grant, so that the node learns whom to ask.
    *
    * @param renewal if granted, the home version of the region's last failover, which the node's
-   * directory must have before it serves; 0 if there was none
+   *     directory must have before it serves; 0 if there was none
    */
   private RenewLeaseAnswer toAnswer(Outcome<Integer> renewal) {
     RenewLeaseAnswer.Builder answer = RenewLeaseAnswer.newBuilder();

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  * Neither function may block.
  *
  * @param self reports this controller's <b>seats</b>: its places in the Raft groups of the global
- * directory and of its region's directory
+ *     directory and of its region's directory
  * @param restore rebuilds a directory whose majority is lost for good, from the copies that nodes
- * and controllers have
+ *     and controllers have
  */
 public record VotersService(
     Supplier<ControllerReport> self,

@@ -33,12 +33,12 @@ import java.util.stream.Stream;
  * Decides what one role may do. Not thread-safe. Rights come from two sources:
  *
  * <ul>
- * <li><b>Privileges</b> are those of SQL's {@code GRANT}. They are stored with their objects, and
- * only the engine checks them. {@code holds} asks for a privilege.
- * <li><b>Grants</b> are those of {@code isochrone grant}. They allow actions, such as {@code read},
- * in all interfaces, and the store checks them for the <b>caller</b>, the connection's
- * authenticated user. {@code isGranted} asks for a grant on an object, and {@code may} for one on
- * the whole cluster.
+ *   <li><b>Privileges</b> are those of SQL's {@code GRANT}. They are stored with their objects, and
+ *       only the engine checks them. {@code holds} asks for a privilege.
+ *   <li><b>Grants</b> are those of {@code isochrone grant}. They allow actions, such as {@code
+ *       read}, in all interfaces, and the store checks them for the <b>caller</b>, the connection's
+ *       authenticated user. {@code isGranted} asks for a grant on an object, and {@code may} for
+ *       one on the whole cluster.
  * </ul>
  *
  * <p>{@code permits} accepts either source, and the {@code require} methods throw if both are
@@ -54,8 +54,10 @@ public final class Actor {
   private final StoreAccess access;
   private final String name;
   private final boolean isSuperuser;
+
   /** This role, and all roles whose rights it inherits. */
   private final Set<String> inherited;
+
   /** The grants of those roles, in the same order. For the caller, its own come first. */
   private final List<Rights> rights;
 

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  * rights. Not thread-safe. As in PostgreSQL, each of these roles can override the one before it:
  *
  * <ol>
- * <li>The <b>login</b> is the connection's authenticated user, or without access control the name
- * that the client has claimed.
- * <li>The <b>session user</b> is set by {@code SET SESSION AUTHORIZATION}.
- * <li>The <b>outer user</b> is set by {@code SET ROLE}.
- * <li>The <b>definer</b> is the owner of a running {@code SECURITY DEFINER} function, or another
- * role that {@code runAs} imposes.
+ *   <li>The <b>login</b> is the connection's authenticated user, or without access control the name
+ *       that the client has claimed.
+ *   <li>The <b>session user</b> is set by {@code SET SESSION AUTHORIZATION}.
+ *   <li>The <b>outer user</b> is set by {@code SET ROLE}.
+ *   <li>The <b>definer</b> is the owner of a running {@code SECURITY DEFINER} function, or another
+ *       role that {@code runAs} imposes.
  * </ol>
  *
  * <p>It also records the checks that planning makes, so that a session which reuses a plan can
@@ -90,14 +90,19 @@ public final class Authority {
   private final String claimed;
   private final UnaryOperator<String> settings;
   private final List<UserChange> userChanges = new ArrayList<>();
+
   /** The OIDs of the tables whose row security policies the session's plans have applied. */
   private final Set<Integer> restrictedTables = new HashSet<>();
+
   /** Collects the checks while {@code record} runs; empty otherwise. */
   private Optional<Checks> recording = Optional.empty();
+
   private Optional<String> definer = Optional.empty();
   private boolean readsPast;
+
   /** Whether {@code runConfined} forbids functions to write at present. */
   private boolean isConfined;
+
   /** False inside {@code unchecked}. */
   private boolean isChecking = true;
 

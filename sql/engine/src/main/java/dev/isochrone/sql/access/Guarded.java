@@ -28,9 +28,9 @@ import java.util.Optional;
  * listed in the catalog, but has none of an owner's rights.
  *
  * @param holder the object whose definition stores the owner and privileges. The default database
- * and implicit schemas get one with their first change
+ *     and implicit schemas get one with their first change
  * @param stored the name of the table as which the holder is or will be stored; every object of SQL
- * is stored as a table
+ *     is stored as a table
  */
 public record Guarded(
     Securable kind,

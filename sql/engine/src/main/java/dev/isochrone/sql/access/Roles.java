@@ -151,13 +151,14 @@ public record Roles(Schema schema, StoreAccess access, String login) {
 
   /**
    * Whether a role is a superuser. It is in each of these cases:
+   *
    * <ul>
-   * <li>It has the attribute {@code SUPERUSER}.
-   * <li>It is the login of a session without a caller, and is not declared. A session has no caller
-   * while access control is off, or if it does the node's own work.
-   * <li>Access control is on, and its grants make it an administrator of the cluster.
-   * <li>Access control is off, and it is an ordinary user: not declared, not {@code PUBLIC}, and
-   * without the prefix {@code pg_}.
+   *   <li>It has the attribute {@code SUPERUSER}.
+   *   <li>It is the login of a session without a caller, and is not declared. A session has no
+   *       caller while access control is off, or if it does the node's own work.
+   *   <li>Access control is on, and its grants make it an administrator of the cluster.
+   *   <li>Access control is off, and it is an ordinary user: not declared, not {@code PUBLIC}, and
+   *       without the prefix {@code pg_}.
    * </ul>
    */
   public boolean isSuperuser(String role) {

@@ -44,7 +44,7 @@ public interface Backends {
    * session has ended.
    *
    * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs the cluster's
-   * right {@code operate}
+   *     right {@code operate}
    */
   boolean signal(Backend session, Signal signal, boolean isPermitted);
 }

@@ -19,8 +19,8 @@ public record Footprint(List<Read> reads, List<Write> writes) {
    * One mention of a table.
    *
    * @param groups a group number for each compared column. The statement requires columns with the
-   * same group to be equal, also across reads. So in {@code a.id = 7 AND b.x = a.y}, {@code a.id}
-   * has the group {@code GIVEN}, and {@code b.x} and {@code a.y} share another
+   *     same group to be equal, also across reads. So in {@code a.id = 7 AND b.x = a.y}, {@code
+   *     a.id} has the group {@code GIVEN}, and {@code b.x} and {@code a.y} share another
    * @param isByUniqueValue whether the statement gives all values of a unique index
    */
   public record Read(int table, Map<Integer, Integer> groups, boolean isByUniqueValue) {}

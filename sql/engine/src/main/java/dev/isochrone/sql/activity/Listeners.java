@@ -90,8 +90,10 @@ public final class Listeners {
     private final int database;
     private final Runnable onFirst;
     private final Queue<Queued> queue = new ArrayDeque<>();
+
     /** For each channel, the time after which commits notify this session. */
     private Map<String, HlcTimestamp> channels = Map.of();
+
     private @Nullable Notification expected;
     private CountDownLatch arrival = new CountDownLatch(0);
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Which locks a backend (a session of SQL) holds, and for whom it waits. It names no row.
  *
  * @param owners the ids under which it holds locks: those of transactions, and one of the
- * connection itself
+ *     connection itself
  * @param blockers the ids of the owners for which it waits; empty unless it waits
  */
 public record LockState(

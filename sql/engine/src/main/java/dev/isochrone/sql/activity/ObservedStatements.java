@@ -38,15 +38,17 @@ public final class ObservedStatements {
    * What one call has shown.
    *
    * @param reasons texts for people that say why the statement needs other regions even if the rows
-   * that it names are in this region
+   *     that it names are in this region
    */
   public record Sample(Footprint footprint, List<String> reasons) {}
 
   /** The successful calls of one statement. */
   public static final class Observation {
     private final AtomicLong calls = new AtomicLong();
+
     /** The calls that have returned or changed no row. */
     private final AtomicLong emptyCalls = new AtomicLong();
+
     private final AtomicLong roundTrips = new AtomicLong();
     private volatile Sample sample = new Sample(Footprint.NONE, List.of());
     private volatile long schemaVersion = -1;

@@ -48,10 +48,13 @@ public final class SessionActivity {
   // Only for the session's thread.
   private final Map<String, Work> workOfStatement = new HashMap<>();
   private boolean canSignal;
+
   /** Whether the first {@code report} has added the session to the node's list. */
   private boolean isListed;
+
   /** The result of {@code backends}, kept until the next {@code report}. */
   private @Nullable WaitGraph seen;
+
   /** The statement that {@code observe} has noted, until {@code count} adds its result. */
   private ObservedStatements.@Nullable Observation running;
 

@@ -5,7 +5,7 @@ package dev.isochrone.sql.advice;
  * table.
  *
  * @param column for {@code HOME_OF}, the number of the column that refers to the parent row; 0 for
- * none
+ *     none
  * @param parent for {@code HOME_OF}, the OID of the parent table; 0 for none
  */
 public record Choice(Kind kind, int column, int parent) {

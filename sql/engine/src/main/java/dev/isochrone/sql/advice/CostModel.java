@@ -179,7 +179,7 @@ public final class CostModel {
         needs.add(new Need(Cause.READ_ONE_HOME, read.table(), ""));
       } else if (choice.hasHomesByRow() && !findsHome(read, known)) {
         needs.add(new Need(Cause.READ_ALL_HOMES, read.table(), ""));
-      // These calls find no row, and must learn from the arbiter that none exists elsewhere.
+        // These calls find no row, and must learn from the arbiter that none exists elsewhere.
       } else if (calls.isEmpty()
           && reads.size() == 1
           && choice.hasHomesByRow()
@@ -352,12 +352,13 @@ public final class CostModel {
 
   /**
    * Whether the arbiter of a unique value is the writer's own region. It is in three cases:
+   *
    * <ul>
-   * <li>The index begins with an id that the database makes.
-   * <li>The index has the {@code home_of} column, which tells the home. A table without such a
-   * column has 0 as its {@code column}, which must not match the 0 of an expression.
-   * <li>The index begins with an id that the application gives, and that column also begins a
-   * foreign key to a table with homes by row: the child repeats the id of its parent.
+   *   <li>The index begins with an id that the database makes.
+   *   <li>The index has the {@code home_of} column, which tells the home. A table without such a
+   *       column has 0 as its {@code column}, which must not match the 0 of an expression.
+   *   <li>The index begins with an id that the application gives, and that column also begins a
+   *       foreign key to a table with homes by row: the child repeats the id of its parent.
    * </ul>
    */
   private boolean hasNearArbiter(int table, Unique unique) {

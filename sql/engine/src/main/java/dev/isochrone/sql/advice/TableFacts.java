@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param guess the choice that its schema suggests
  * @param options all choices that it may get, including the guess. A table that has a locality has
- * only that option
+ *     only that option
  */
 public record TableFacts(
     int oid, Choice guess, List<Choice> options, List<ForeignKey> keys, List<Unique> uniques) {
@@ -27,7 +27,7 @@ public record TableFacts(
    *
    * @param columns 0 stands for an expression
    * @param mayChange whether the advice may assume a change of the index that keeps its new values
-   * in the region, if there is one; see {@code hasRemedy}
+   *     in the region, if there is one; see {@code hasRemedy}
    */
   public record Unique(String name, List<Integer> columns, Start start, boolean mayChange) {
     /**

@@ -22,11 +22,14 @@ final class StoredColumns {
   private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
   private final List<RowBytes> rows;
+
   /**
    * Names the reader's columns, in the same order. A slot is a plan's place for one value of a row.
    */
   private final List<ValueSlot> slots;
+
   private final ColumnReader reader;
+
   /** Where the fields begin in the bytes of each row; null until the first column is decoded. */
   private int @Nullable [] offsets;
 

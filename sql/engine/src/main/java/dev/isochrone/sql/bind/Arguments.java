@@ -91,7 +91,7 @@ record Arguments(List<Expr> written) {
    * parameter, or names one that already has an argument.
    *
    * @param spreadsLast whether the last parameter is variadic, and takes all remaining positional
-   * arguments
+   *     arguments
    */
   private Optional<List<Integer>> positions(List<String> names, boolean spreadsLast) {
     List<Integer> positions = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  *
  * @param clause its name in messages
  * @param calls collects the calls that need plan nodes of their own: aggregates, window functions
- * and set-returning functions
+ *     and set-returning functions
  * @param allowed the kinds of these calls that the clause may have
  */
 public record ExprBinder(

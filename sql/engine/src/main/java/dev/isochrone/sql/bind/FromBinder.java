@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  * a row in a <b>slot</b>.
  *
  * @param outer the names that are visible from outside the clause, such as {@code WITH} queries and
- * the columns of enclosing queries
+ *     the columns of enclosing queries
  * @param locked applies the query's {@code FOR UPDATE} to views and subqueries
  */
 public record FromBinder(Binding binding, Scope outer, LockedItems locked) {

@@ -32,7 +32,7 @@ record JoinBinder(FromBinder from) {
    * Returns the plan and the ranges of the join.
    *
    * @param before the ranges of the earlier items of {@code FROM}, to which a {@code LATERAL} item
-   * may refer
+   *     may refer
    */
   Source bind(From.Join join, List<Range> before) {
     Source left = from.bind(join.left(), before);

@@ -13,8 +13,10 @@ import java.util.function.Supplier;
  */
 final class LiteralReader {
   private final Environment session;
+
   /** Above 0 while the text of a stored view is being bound. */
   private int viewDepth;
+
   private boolean isDefiningView;
 
   LiteralReader(Environment session) {

@@ -42,6 +42,7 @@ public final class LockedItems {
    * query does not lock itself.
    */
   private final List<Node> exempt = new ArrayList<>();
+
   /**
    * The plans of the views and subqueries that {@code FOR UPDATE OF} may name, by their aliases.
    */

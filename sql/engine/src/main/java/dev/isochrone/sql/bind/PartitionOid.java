@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * has the current row. It is computed from the row's value in the partitioning column.
  *
  * @param operands two values. The first is the row's value in the partitioning column. The second
- * is the row's {@link Range#presence}, which is null exactly if an outer join has found no row. The
- * result is then null, too
+ *     is the row's {@link Range#presence}, which is null exactly if an outer join has found no row.
+ *     The result is then null, too
  */
 record PartitionOid(Table table, List<Scalar> operands) implements Scalar {
   @Override

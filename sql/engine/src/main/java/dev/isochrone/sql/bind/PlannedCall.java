@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A {@code CALL} of a procedure that is ready to run.
  *
  * @param outputs the arguments that the statement gives for the procedure's output parameters. In
- * PL/pgSQL these are the variables that get the results
+ *     PL/pgSQL these are the variables that get the results
  * @param slotCount how many places for values an execution needs; unrelated to the slots of
- * partitions
+ *     partitions
  */
 public record PlannedCall(
     UserCall call, List<Expr> outputs, List<Type> parameterTypes, int slotCount)

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * @param node the root of its plan
  * @param scans all table scans of the plan, also those of subqueries
  * @param slotCount how many places for values an execution needs; unrelated to the slots of
- * partitions
+ *     partitions
  * @param isWrite whether it writes or locks rows
  * @param site the tables that it uses, and what the user's functions that it calls may do with
- * tables
+ *     tables
  * @param widths the number of columns of each relation that it names, by the relation's OID. A
- * user's function that it calls is listed with 0. A view stores this map as the list of what it
- * uses
+ *     user's function that it calls is listed with 0. A view stores this map as the list of what it
+ *     uses
  * @param usedColumns the numbers of the columns that it names, by the OID of their relation
  */
 public record PlannedQuery(

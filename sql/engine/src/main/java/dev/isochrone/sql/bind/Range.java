@@ -23,9 +23,9 @@ import java.util.stream.Stream;
  * @param presence a value that is null exactly if an outer join has found no row of the item
  * @param scan present if the item is a plain table
  * @param isOpen whether its columns can be named without its name. The parts of a join are not
- * open, because the join has their columns
+ *     open, because the join has their columns
  * @param row its whole row, if that has a named composite type; otherwise the whole row is a record
- * of the columns
+ *     of the columns
  */
 public record Range(
     String name,

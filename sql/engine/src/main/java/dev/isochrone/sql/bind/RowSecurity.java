@@ -71,7 +71,7 @@ public final class RowSecurity {
    *
    * @param columns the numbers of the columns, by the OIDs of their relations
    * @param isVerbatim whether the policy must be kept as written, because its bound expressions
-   * can't be printed
+   *     can't be printed
    */
   public record Uses(
       Map<QualifiedName, Relation> relations,
@@ -80,6 +80,7 @@ public final class RowSecurity {
 
   private final Binding binding;
   private final Context context;
+
   /** The relations that a binding without checks has met, for {@code usesOf}. */
   private final Map<QualifiedName, Relation> named = new LinkedHashMap<>();
 
@@ -318,7 +319,7 @@ public final class RowSecurity {
    * command or for all commands, and names a role that the reader counts as.
    *
    * @param isForNewRows whether to use a policy's {@code WITH CHECK}, if it has one, instead of its
-   * {@code USING}
+   *     {@code USING}
    */
   public List<Condition> conditions(TableScan scan, Privilege command, boolean isForNewRows) {
     Table table = scan.table();

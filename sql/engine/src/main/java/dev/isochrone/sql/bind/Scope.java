@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * innermost one outwards.
  *
  * @param ranges the items of {@code FROM}, such as tables, subqueries and joins. A range is
- * <b>open</b> if its columns can be named without its name; the parts of a join are not, because
- * the join has their columns
+ *     <b>open</b> if its columns can be named without its name; the parts of a join are not,
+ *     because the join has their columns
  * @param commonTables the queries of {@code WITH}. Each call of a supplier is one use of its query
  * @param view the view whose text is being bound, if any
  * @param variables those of a function of PL/pgSQL
  * @param enclosing the binder of the outer query's clause that has this subquery. An aggregate of
- * only outer columns belongs to that clause
+ *     only outer columns belongs to that clause
  */
 public record Scope(
     @Nullable Scope outer,

@@ -29,11 +29,13 @@ final class SelectBinder {
   private final Query.Select select;
   private final Scope scope;
   private final LockedItems locked;
+
   /**
    * Collects the calls that need nodes of their own, while expressions are bound: aggregates,
    * window functions and generators.
    */
   private final SelectCalls calls;
+
   private final ExprBinder exprs;
 
   /** The plan so far. */

@@ -146,8 +146,9 @@ record WindowBinder(ExprBinder exprs) {
     Window base = complete(named, visited);
     if (window.isReference()) {
       return base;
-    // As in PostgreSQL, a window may only add to its base: an ORDER BY if the base has none, and a
-    // frame. It can't have a PARTITION BY of its own, and the base must have no frame.
+      // As in PostgreSQL, a window may only add to its base: an ORDER BY if the base has none, and
+      // a
+      // frame. It can't have a PARTITION BY of its own, and the base must have no frame.
     } else if (!window.partitionBy().isEmpty()
         || base.frame().isPresent()
         || (!window.orderBy().isEmpty() && !base.orderBy().isEmpty())) {

@@ -59,11 +59,15 @@ public final class Budget implements AutoCloseable {
   }
 
   private final NodeBudget node;
+
   /** The node's memory that is reserved for what the session keeps. */
   private final SharedMemory.Share share;
+
   private final List<LongSupplier> keepers = new ArrayList<>();
+
   /** What this session has added to the usage of each of its groups. */
   private final Map<Limit, Long> taken = new EnumMap<>(Limit.class);
+
   /** The semaphores of which the running statement holds a permit. */
   private final List<Semaphore> slots = new ArrayList<>();
 
@@ -74,6 +78,7 @@ public final class Budget implements AutoCloseable {
    * The memory of the session's private rows, such as those of temporary tables. It counts as kept.
    */
   private long rowBytes;
+
   private ObjLongConsumer<Integer> pages = (table, bytes) -> {};
 
   // The next three fields describe the running statement.

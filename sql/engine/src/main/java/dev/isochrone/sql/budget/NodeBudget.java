@@ -28,8 +28,10 @@ public final class NodeBudget {
 
   /** The memory of running statements. */
   final SharedMemory running;
+
   /** The memory that sessions keep between their statements. */
   final SharedMemory kept;
+
   final long keptBytesMax;
 
   /**
@@ -41,12 +43,15 @@ public final class NodeBudget {
   final Ticker ticker;
 
   private final Map<String, Usage> usages = new HashMap<>();
+
   /** The number of sessions of each role and database. A usage is removed with its last session. */
   private final Multiset<String> members = HashMultiset.create();
 
   private volatile LongSupplier threadNanos = () -> 0;
+
   /** How many processors the long statements of one role may use while short statements run. */
   private volatile int lanes = 1;
+
   /** Until this time, long statements give way. The end of each short statement extends it. */
   private volatile long busyUntilNanos;
 

@@ -34,8 +34,10 @@ import java.util.stream.Stream;
  */
 final class AccessFunctions {
   private static final String NAME = "(\"(?:[^\"]|\"\")*+\"|\\w*+)";
+
   /** The text of an {@code aclitem}: grantee=privileges/grantor, as in {@code ada=r*w/bob}. */
   private static final Pattern ITEM = Pattern.compile(NAME + "=([a-zA-Z*]*+)/" + NAME);
+
   private static final Pattern OPTION = Pattern.compile("(?i) with (grant|admin) option$");
 
   /** Finds an object by its name or OID. Empty if all roles may use it. */

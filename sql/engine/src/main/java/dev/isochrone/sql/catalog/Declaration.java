@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * A system table as the resource {@code catalog.sql} declares it.
  *
  * @param keys the columns that have the OID or name of the object from which a row is computed. A
- * lookup by such a column need not compute all rows
+ *     lookup by such a column need not compute all rows
  * @param positions of the columns, by name
  * @param defaults the values of the columns that a row omits
  * @param constants the rows that the file inserts

@@ -30,12 +30,12 @@ import java.util.stream.Stream;
  * PostgreSQL and Isochrone.
  *
  * <ul>
- * <li>PostgreSQL refuses unknown options, so placements move from {@code reloptions} into {@link
- * PlacementComment}s. Such a comment follows the primary key. A table without a primary key gets a
- * dummy check, the <b>carrier</b>, for it.
- * <li>The hidden home column appears, so that pg_dump copies it.
- * <li>A primary key is listed as a check, which pg_dump prints <b>inline</b> in {@code CREATE
- * TABLE}. So a restore need not rewrite the table to add its key.
+ *   <li>PostgreSQL refuses unknown options, so placements move from {@code reloptions} into {@link
+ *       PlacementComment}s. Such a comment follows the primary key. A table without a primary key
+ *       gets a dummy check, the <b>carrier</b>, for it.
+ *   <li>The hidden home column appears, so that pg_dump copies it.
+ *   <li>A primary key is listed as a check, which pg_dump prints <b>inline</b> in {@code CREATE
+ *       TABLE}. So a restore need not rewrite the table to add its key.
  * </ul>
  */
 record DumpForm(Visible visible) {

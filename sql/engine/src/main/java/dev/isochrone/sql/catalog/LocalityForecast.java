@@ -30,8 +30,10 @@ import java.util.stream.Stream;
 final class LocalityForecast {
   private final LocalityModel model;
   private final Workload workload;
+
   /** The costs under the advised localities, with today's schema. */
   private final CostModel advised;
+
   /** The costs under the best localities for a changed schema. */
   private final CostModel changed;
 

@@ -30,6 +30,7 @@ final class LocalityGuess {
   private final Map<Integer, Choice> choices = new HashMap<>();
   private final Predicate<Table> isWritten;
   private final int tenants;
+
   /**
    * Lets each table belong to the parent of its strongest foreign key, its <b>owner</b>. A table is
    * <b>shared</b> if it is reference data for other tables, such as products for orders.

@@ -54,8 +54,10 @@ final class LocalityModel {
   private final Visible visible;
   private final Map<Integer, Table> tables;
   private final List<ObservedStatement> statements;
+
   /** The OID of the table that the setting {@code isochrone.tenants} names; 0 for none. */
   private final int tenants;
+
   private final LocalityGuess guess;
 
   /** Asks the nodes for their statements. */
@@ -170,7 +172,7 @@ final class LocalityModel {
    * Builds the workload, in which equal calls are merged.
    *
    * @param mayChangeSchema whether tables may also follow foreign keys that they lack, and change
-   * their unique indexes
+   *     their unique indexes
    */
   Workload workload(boolean mayChangeSchema) {
     Map<Workload.Calls, Long> counts = new LinkedHashMap<>();

@@ -43,7 +43,7 @@ final class TableTrees {
    * first that closes no cycle.
    *
    * @param isWritten whether the application writes a table; the last criterion for the strength of
-   * a key to it
+   *     a key to it
    * @param tenants the OID of a table that must be a root; 0 for none
    */
   TableTrees(List<Reference> keys, Predicate<Table> isWritten, int tenants) {

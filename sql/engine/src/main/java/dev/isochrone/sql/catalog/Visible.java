@@ -34,9 +34,9 @@ import java.util.stream.Stream;
  * classes that fill system tables read the schema through it.
  *
  * @param keys present in a <b>lookup</b>, a query such as {@code WHERE relname = 'orders'} that
- * needs only the rows for some OIDs ({@code Long}) or names. The lists of relations then have only
- * the relations that have such an OID or name, or whose indexes or constraints have one. The
- * indexes of these relations are listed too
+ *     needs only the rows for some OIDs ({@code Long}) or names. The lists of relations then have
+ *     only the relations that have such an OID or name, or whose indexes or constraints have one.
+ *     The indexes of these relations are listed too
  * @param isStandard whether it is for {@code information_schema}, which hides what a role can't use
  */
 record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) {

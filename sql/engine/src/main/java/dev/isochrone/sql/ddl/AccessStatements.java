@@ -65,13 +65,13 @@ public final class AccessStatements {
    * Chooses how the statement locks tables:
    *
    * <ul>
-   * <li>{@code BESIDE_WRITERS} lets writers go on. It serves for grants, and for comments on
-   * policies.
-   * <li>{@code PAST_LOCKS} is the same, but waits for no lock. It serves for a {@code REVOKE} that
-   * is its own transaction, because the role that loses its rights could hold a lock.
-   * <li>{@code WITHOUT_READERS} locks out writers and readers.
-   * <li>{@code GENTLY} locks out writers, but lets new ones pass while it waits for earlier ones.
-   * It also serves for grants below the format level of {@code WIDER_RIGHTS}.
+   *   <li>{@code BESIDE_WRITERS} lets writers go on. It serves for grants, and for comments on
+   *       policies.
+   *   <li>{@code PAST_LOCKS} is the same, but waits for no lock. It serves for a {@code REVOKE}
+   *       that is its own transaction, because the role that loses its rights could hold a lock.
+   *   <li>{@code WITHOUT_READERS} locks out writers and readers.
+   *   <li>{@code GENTLY} locks out writers, but lets new ones pass while it waits for earlier ones.
+   *       It also serves for grants below the format level of {@code WIDER_RIGHTS}.
    * </ul>
    */
   private static Editor.Mode modeOf(AccessStatement.Body body, Context context) {

@@ -43,6 +43,7 @@ import java.util.function.Consumer;
 final class Alterations {
   private final Editor editor;
   private final Table table;
+
   /**
    * All changes of types in the statement. They run as one action, so the rows are rewritten once.
    */

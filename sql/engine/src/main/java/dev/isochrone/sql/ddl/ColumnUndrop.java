@@ -40,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  * Takes back a {@code DROP COLUMN}.
  *
  * <ol>
- * <li>It adds a column under a temporary name, the <b>successor</b>, so that no application uses a
- * column that is half filled. If it can, the successor takes over the stored field of the dropped
- * column. A drop leaves that field in each row until the row is next written.
- * <li>The rows that lack the field get their values from the table's history, as of the drop.
- * <li>The successor gets the column's name.
+ *   <li>It adds a column under a temporary name, the <b>successor</b>, so that no application uses
+ *       a column that is half filled. If it can, the successor takes over the stored field of the
+ *       dropped column. A drop leaves that field in each row until the row is next written.
+ *   <li>The rows that lack the field get their values from the table's history, as of the drop.
+ *   <li>The successor gets the column's name.
  * </ol>
  *
  * <p>After a failure, the next undrop continues with the same successor.
@@ -61,8 +61,10 @@ public final class ColumnUndrop {
   private final Editor editor;
   private final Table original;
   private final SqlColumn column;
+
   /** The table's rows as they were just before the drop. */
   private final PastRows past;
+
   /** Whether the filling has left a row null, so that {@code NOT NULL} can't return. */
   private boolean hasNulls;
 

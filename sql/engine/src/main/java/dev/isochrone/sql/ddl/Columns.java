@@ -262,7 +262,7 @@ final class Columns {
    * Changes a column's type, and plans a rewrite unless the stored values can stay.
    *
    * @param before the table before the statement changed any type, which is what {@code USING}
-   * reads
+   *     reads
    */
   static void setType(Edit edit, Table before, Alteration.SetType set) {
     Table table = edit.current(before);

@@ -58,11 +58,12 @@ public final class Definitions {
    * their edits are private to the transaction until it commits. The modes are:
    *
    * <ul>
-   * <li>{@code AT_ONCE}: each edit commits by itself, and the tables stay open.
-   * <li>{@code BESIDE_WRITERS}: readers and writers go on.
-   * <li>{@code WITHOUT_WRITERS}: writers are locked out until the transaction ends.
-   * <li>{@code GENTLY}: the same, but new writers pass while the statement waits for earlier ones.
-   * <li>{@code WITHOUT_READERS}: readers are locked out too.
+   *   <li>{@code AT_ONCE}: each edit commits by itself, and the tables stay open.
+   *   <li>{@code BESIDE_WRITERS}: readers and writers go on.
+   *   <li>{@code WITHOUT_WRITERS}: writers are locked out until the transaction ends.
+   *   <li>{@code GENTLY}: the same, but new writers pass while the statement waits for earlier
+   *       ones.
+   *   <li>{@code WITHOUT_READERS}: readers are locked out too.
    * </ul>
    */
   private static Editor.Mode modeOf(Library library, Context context, Definition statement) {
@@ -191,12 +192,13 @@ public final class Definitions {
    * are, in this order:
    *
    * <ul>
-   * <li>An extension or a collation, which is an add-on.
-   * <li>A schema. It may exist only because it has tables, and then gets an object for the comment.
-   * <li>A {@code TYPE} whose name means no user-defined type, but a table or view. That is the
-   * relation's row type, which has a subject of its own.
-   * <li>A user-defined type, or a {@code COLUMN} whose owner is no relation but such a type.
-   * <li>A relation, or one of its columns or constraints.
+   *   <li>An extension or a collation, which is an add-on.
+   *   <li>A schema. It may exist only because it has tables, and then gets an object for the
+   *       comment.
+   *   <li>A {@code TYPE} whose name means no user-defined type, but a table or view. That is the
+   *       relation's row type, which has a subject of its own.
+   *   <li>A user-defined type, or a {@code COLUMN} whose owner is no relation but such a type.
+   *   <li>A relation, or one of its columns or constraints.
    * </ul>
    */
   private static void comment(Edit edit, Definition.Comment comment) {

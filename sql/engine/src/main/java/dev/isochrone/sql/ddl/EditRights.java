@@ -44,11 +44,13 @@ record EditRights(Edit edit, Actor actor, Schema before) {
   /**
    * Throws unless the session's role may make all changes of the draft. The check ends in one of
    * two ways:
+   *
    * <ul>
-   * <li>Usually the engine requires grants for the unowned changes itself, and then vouches for all
-   * objects of the draft.
-   * <li>A plain caller with unowned changes is left to the store, and nothing is vouched for. A
-   * plain caller is the user who has logged in, if {@code CREATE ROLE} has not made that user.
+   *   <li>Usually the engine requires grants for the unowned changes itself, and then vouches for
+   *       all objects of the draft.
+   *   <li>A plain caller with unowned changes is left to the store, and nothing is vouched for. A
+   *       plain caller is the user who has logged in, if {@code CREATE ROLE} has not made that
+   *       user.
    * </ul>
    */
   static void check(Edit edit) {
@@ -252,14 +254,15 @@ record EditRights(Edit edit, Actor actor, Schema before) {
 
   /**
    * Whether a privilege permits a new object. What it takes depends on the object:
+   *
    * <ul>
-   * <li>The record of a database needs {@code CREATEDB}. If it records a drop, or describes the
-   * default database, it needs the ownership of that database instead.
-   * <li>An object in another database than the session's is the copy of a template's object, and
-   * needs the ownership of that database.
-   * <li>An object in an existing schema needs {@code CREATE} on the schema. The record of that
-   * schema itself needs the schema's ownership.
-   * <li>If the schema does not exist yet, the object needs {@code CREATE} on the database.
+   *   <li>The record of a database needs {@code CREATEDB}. If it records a drop, or describes the
+   *       default database, it needs the ownership of that database instead.
+   *   <li>An object in another database than the session's is the copy of a template's object, and
+   *       needs the ownership of that database.
+   *   <li>An object in an existing schema needs {@code CREATE} on the schema. The record of that
+   *       schema itself needs the schema's ownership.
+   *   <li>If the schema does not exist yet, the object needs {@code CREATE} on the database.
    * </ul>
    */
   boolean canCreate(TableName name, ObjectDefinition.Body body) {

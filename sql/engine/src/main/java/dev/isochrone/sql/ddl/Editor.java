@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * step should change only its edit.
  *
  * @param online present during a change of locality that leaves its tables open. It then takes over
- * the rewrites and the locks, and does that work later
+ *     the rewrites and the locks, and does that work later
  */
 record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrites> online) {
 

@@ -32,8 +32,10 @@ final class ForeignKeyCheck {
   private final Context context;
   private final Reference reference;
   private final KnownParents parents;
+
   /** Moves strays in the session's transaction; null until the first such move. */
   private @Nullable RowWriter writer;
+
   /** The error for an orphan that was found; null if there was none. */
   private @Nullable SqlException violation;
 

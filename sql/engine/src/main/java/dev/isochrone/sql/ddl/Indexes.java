@@ -330,7 +330,7 @@ final class Indexes {
    * Returns the definition of an index's hidden table.
    *
    * @param filledAt since when the index has the entries of all rows; empty if it lacks some. The
-   * time itself is stored only if the format level allows it
+   *     time itself is stored only if the format level allows it
    */
   static ObjectDefinition.Entries entriesOf(
       Edit edit, Table table, Optional<HlcTimestamp> filledAt) {

@@ -146,15 +146,16 @@ final class Layouts {
    * the edit. The stored key has one of three forms:
    *
    * <ul>
-   * <li>The primary key, if the definition marks it as the stored key.
-   * <li>With a locality, the home and then the primary key, if that is marked so or can be a key.
-   * <li>Otherwise the columns of the home rule and a hidden UUID, which all form the partition key.
+   *   <li>The primary key, if the definition marks it as the stored key.
+   *   <li>With a locality, the home and then the primary key, if that is marked so or can be a key.
+   *   <li>Otherwise the columns of the home rule and a hidden UUID, which all form the partition
+   *       key.
    * </ul>
    *
    * <p>All other columns with a field become declared fields.
    *
    * @param partitionKeyColumns for the first form, how many leading columns of the key are its
-   * partition key. 0 means the first column, or all up to the home column if that comes later
+   *     partition key. 0 means the first column, or all up to the home column if that comes later
    */
   static void apply(
       Edit edit,

@@ -54,14 +54,14 @@ import org.jspecify.annotations.Nullable;
  * transaction. Each rewritten table gets a hidden <b>replacement</b>, which the commit swaps in.
  *
  * <ol>
- * <li>It edits the definitions, and locks the tables only against other DDL.
- * <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
- * these tables wait, and a failover ends the statement.
- * <li>It copies the rows as of one moment, and uploads them.
- * <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It removes
- * all their copies, and only then copies them as of that moment. So after each round the
- * replacements equal one snapshot, and two rows can swap a unique value.
- * <li>When a round has few rows, it locks and closes the tables, and runs a last round.
+ *   <li>It edits the definitions, and locks the tables only against other DDL.
+ *   <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
+ *       these tables wait, and a failover ends the statement.
+ *   <li>It copies the rows as of one moment, and uploads them.
+ *   <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It
+ *       removes all their copies, and only then copies them as of that moment. So after each round
+ *       the replacements equal one snapshot, and two rows can swap a unique value.
+ *   <li>When a round has few rows, it locks and closes the tables, and runs a last round.
  * </ol>
  *
  * <p>A fence follows each upload, so a block of rows that arrives late can't overwrite those of a
@@ -74,14 +74,18 @@ final class OnlineRewrites {
   private final Editor editor;
   private final Context context;
   private final Workspace workspace;
+
   /** The schema before the statement. */
   private final Schema stored;
+
   private final List<RowRewriter> rewriters = new ArrayList<>();
+
   /**
    * The tables that {@code reserve} has locked against DDL, by id. Before the last round they are
    * locked exclusively.
    */
   private final Map<Integer, TableSpec> reserved = new LinkedHashMap<>();
+
   private final List<Consumer<Editor>> whenClosed = new ArrayList<>();
 
   /** The replacements have the rows of this moment. */
@@ -121,14 +125,14 @@ final class OnlineRewrites {
    * Whether the statement can run online, and should. All of this must hold:
    *
    * <ul>
-   * <li>The format level has {@code STORED_LOCKS}.
-   * <li>The statement is alone in a transaction at {@code READ COMMITTED}, and does not run inside
-   * another statement, as in a function.
-   * <li>The transaction has written no rows, and does not need a staged commit yet for DDL, closed
-   * tables or stored locks.
-   * <li>This node can follow the changes of the table's parents and of its <b>family</b>: the table
-   * itself, and all tables that take their homes from it.
-   * <li>The family has at least {@code rowsMin} rows.
+   *   <li>The format level has {@code STORED_LOCKS}.
+   *   <li>The statement is alone in a transaction at {@code READ COMMITTED}, and does not run
+   *       inside another statement, as in a function.
+   *   <li>The transaction has written no rows, and does not need a staged commit yet for DDL,
+   *       closed tables or stored locks.
+   *   <li>This node can follow the changes of the table's parents and of its <b>family</b>: the
+   *       table itself, and all tables that take their homes from it.
+   *   <li>The family has at least {@code rowsMin} rows.
    * </ul>
    */
   private boolean suits(Table table) {

@@ -106,7 +106,7 @@ final class PartitionedTables {
    * locks, checks and repetitions that these need.
    *
    * @param work runs the statement as for an ordinary table, and returns its command tag, such as
-   * {@code ALTER TABLE}
+   *     {@code ALTER TABLE}
    */
   static String run(Editor editor, Definition statement, Supplier<String> work) {
     List<QualifiedName> names = subjectsOf(statement);

@@ -162,12 +162,13 @@ final class Removal {
   /**
    * Drops an object, after all that depends on it. Each dependent is treated by the kind of its
    * edge:
+   *
    * <ul>
-   * <li>A function that has the object in its signature is dropped.
-   * <li>A hidden table, which belongs to the object and is no relation of SQL, is dropped without a
-   * notice, and needs no {@code CASCADE}.
-   * <li>A type loses its check, or is dropped.
-   * <li>Any other relation loses as much as needs the object.
+   *   <li>A function that has the object in its signature is dropped.
+   *   <li>A hidden table, which belongs to the object and is no relation of SQL, is dropped without
+   *       a notice, and needs no {@code CASCADE}.
+   *   <li>A type loses its check, or is dropped.
+   *   <li>Any other relation loses as much as needs the object.
    * </ul>
    *
    * <p>The last two cases skip a dependent that is dropped anyway. An extension also takes with it

@@ -69,7 +69,7 @@ final class RowBatches {
    * Passes over these rows.
    *
    * @param afterBatch should call {@link RowProgress#giveWay}, unless requests wait for the pass to
-   * end
+   *     end
    */
   static void forEach(
       Context context,

@@ -21,12 +21,12 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.transaction.ChunkWriter;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.CrossHomeDuplicates;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowProgress;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.CrossHomeDuplicates;
 import dev.isochrone.sql.write.Violations;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ final class RowRewriter {
    *
    * @param keys stored keys of the old table
    * @param source reads the rows as they were when they were copied, which gives the keys of the
-   * copies
+   *     copies
    */
   void remove(List<Key> keys, SqlTransaction source) {
     List<@Nullable Object[]> copies =

@@ -25,12 +25,12 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.write.CrossHomeDuplicates;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Sequences;
-import dev.isochrone.sql.write.CrossHomeDuplicates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -249,7 +249,7 @@ public final class RowUndrop {
    * columns that were added since, and must satisfy the table's present unique indexes and checks.
    *
    * @param guard {@code NONE} in the first pass, which reads without locks, and {@code LOCK} in the
-   * second, which locks the keys that it reads
+   *     second, which locks the keys that it reads
    */
   private List<@Nullable Object[]> missing(Context context, List<Row> batch, Guard guard) {
     TableReader reader = new TableReader(context.transaction(), context);

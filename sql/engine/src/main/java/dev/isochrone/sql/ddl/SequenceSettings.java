@@ -270,7 +270,7 @@ final class SequenceSettings {
    * Chooses a limit.
    *
    * @param written empty if the statement does not name the limit; an empty value for {@code NO
-   * MINVALUE} or {@code NO MAXVALUE}
+   *     MINVALUE} or {@code NO MAXVALUE}
    */
   private static long limit(Optional<OptionalLong> written, Optional<Long> old, long byDefault) {
     return written.map(value -> value.orElse(byDefault)).or(() -> old).orElse(byDefault);

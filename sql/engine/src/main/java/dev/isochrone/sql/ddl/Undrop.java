@@ -51,12 +51,16 @@ import java.util.stream.Stream;
  */
 public final class Undrop {
   private final Edit edit;
+
   /** The dropped tables that the store keeps, by their ids. */
   private final Map<Integer, TableSpec> kept;
+
   /** The schema in which the kept definitions are read. */
   private final Schema saved;
+
   /** The dropped object that shall come back. */
   private final SqlObject wanted;
+
   private final List<String> notes = new ArrayList<>();
   private final List<Validation> validations = new ArrayList<>();
 

@@ -141,9 +141,10 @@ final class UserTypes {
    * relation's columns can.
    *
    * @param user the definition whose columns are checked. Only a table stores values, so other
-   * objects may use the row type of a relation
+   *     objects may use the row type of a relation
    * @param type the object that defines a type within those columns, at any depth. It is an enum,
-   * composite type or domain ({@code isType}), an extension ({@code isAddOn}), or else a relation
+   *     composite type or domain ({@code isType}), an extension ({@code isAddOn}), or else a
+   *     relation
    */
   private static void checkUse(ObjectDefinition user, SqlObject type) {
     if (type.id() == user.id()) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * also moves the rows there.
  *
  * @param notNull if the part is the temporary check of {@code SET NOT NULL}, the column that
- * becomes {@code NOT NULL} in its place
+ *     becomes {@code NOT NULL} in its place
  */
 record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private static final int ATTEMPTS_MAX = 10;

@@ -10,15 +10,15 @@
  * <p>These words recur:
  *
  * <ul>
- * <li>A <b>view</b>, as a variable of the type {@code Edit}, is an edit that is only read and never
- * stored.
- * <li>A <b>part</b> is an index, constraint, trigger or policy within a table's definition.
- * <li>A <b>field</b> is the name under which rows store a column. It stays when the column is
- * renamed.
- * <li>To <b>revise</b> a table is to raise the revision in its definition, so that transactions
- * that have written it under the older definition can't commit.
- * <li>Comments and hints are stored by <b>subject</b>: 0 for the object, a column's number, or the
- * negated number of a part.
+ *   <li>A <b>view</b>, as a variable of the type {@code Edit}, is an edit that is only read and
+ *       never stored.
+ *   <li>A <b>part</b> is an index, constraint, trigger or policy within a table's definition.
+ *   <li>A <b>field</b> is the name under which rows store a column. It stays when the column is
+ *       renamed.
+ *   <li>To <b>revise</b> a table is to raise the revision in its definition, so that transactions
+ *       that have written it under the older definition can't commit.
+ *   <li>Comments and hints are stored by <b>subject</b>: 0 for the object, a column's number, or
+ *       the negated number of a part.
  * </ul>
  */
 @NullMarked

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * can be in any home.
  *
  * @param here the region in which the statement would run. It differs from {@code
- * store().region()}, the gateway's region, if the statement would be forwarded
+ *     store().region()}, the gateway's region, if the statement would be forwarded
  * @param areRowsHere whether to assume that a search for a row's home ends in the near one
  */
 record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
@@ -78,15 +78,15 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
    * The regions of the rows that a scan reads. The first case that applies decides:
    *
    * <ol>
-   * <li>The transaction reads the local copy: the gateway's region.
-   * <li>The table is global: the near home.
-   * <li>The table has homes by row, and the statement does not name them. If the scan still asks
-   * only some homes, for example because it searches for a unique value or a parent, the result is
-   * that of {@code searched}. Otherwise it is all homes.
-   * <li>One of the index paths that the scan tries first does not keep to the homes that the
-   * conditions allow ({@code namesHomes}): all homes.
-   * <li>Otherwise the homes follow from the statement's values. They are all homes if nothing
-   * narrows the scan.
+   *   <li>The transaction reads the local copy: the gateway's region.
+   *   <li>The table is global: the near home.
+   *   <li>The table has homes by row, and the statement does not name them. If the scan still asks
+   *       only some homes, for example because it searches for a unique value or a parent, the
+   *       result is that of {@code searched}. Otherwise it is all homes.
+   *   <li>One of the index paths that the scan tries first does not keep to the homes that the
+   *       conditions allow ({@code namesHomes}): all homes.
+   *   <li>Otherwise the homes follow from the statement's values. They are all homes if nothing
+   *       narrows the scan.
    * </ol>
    *
    * <p>A scan {@code isConfined} if its rows have homes by their values, and it reads only some of

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source its outputs are the slots of a whole row
  * @param isReadingTarget whether the statement also reads the table, so that the source must end
- * before the first write
+ *     before the first write
  */
 record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConflict> onConflict)
     implements Modification {
@@ -91,12 +91,13 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
    * subqueries of these expressions must not see.
    *
    * <p>Rows that need not be written one by one take one of three ways:
+   *
    * <ul>
-   * <li>With {@code ON CONFLICT}, all rows are collected, and that clause then writes them.
-   * <li>If the statement reads its own table, all rows are collected, and all go through {@code
-   * changed} before the first is written. So neither the source nor a subquery sees a row of this
-   * statement.
-   * <li>Otherwise the rows are written in batches while the source still runs.
+   *   <li>With {@code ON CONFLICT}, all rows are collected, and that clause then writes them.
+   *   <li>If the statement reads its own table, all rows are collected, and all go through {@code
+   *       changed} before the first is written. So neither the source nor a subquery sees a row of
+   *       this statement.
+   *   <li>Otherwise the rows are written in batches while the source still runs.
    * </ul>
    */
   @Override

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * read them.
  *
  * @param arbiters the unique indexes in which it looks for conflicts. That is PostgreSQL's word,
- * and unrelated to the region that decides on a unique value
+ *     and unrelated to the region that decides on a unique value
  * @param isForAnyIndex whether the clause names neither keys nor a constraint
  * @param target the table of the insert; its slots take the row that exists
  * @param excluded the slots that take the row that was to be inserted
  * @param values the row after {@code DO UPDATE}, one for each slot of the target; empty for {@code
- * DO NOTHING}
+ *     DO NOTHING}
  * @param assigned the positions of the columns that {@code SET} names
  * @param conditions the {@code WHERE} of {@code DO UPDATE}
  */

@@ -38,8 +38,10 @@ import java.util.stream.Stream;
 public final class OnlyHome {
   private final Command command;
   private final Execution run;
+
   /** The command itself, or its parts if it has writes in a {@code WITH} clause. */
   private final List<Command> parts;
+
   /** The tables that the parts read or write. */
   private final List<TableScan> scans = new ArrayList<>();
 
@@ -169,7 +171,7 @@ public final class OnlyHome {
    * areRowsThere}.
    *
    * @param areRowsThere whether to assume that {@code home} has the rows which the statement names
-   * in tables with homes by row
+   *     in tables with homes by row
    */
   private boolean fits(Region home, boolean areRowsThere) {
     Store store = run.context().store();

@@ -43,12 +43,16 @@ final class PlanText {
   private final Store store;
   private final ScalarText scalars;
   private final List<String> lines = new ArrayList<>();
+
   /** Predicts regions if the rows that the statement names are in this region. */
   private final ExpectedHomes near;
+
   /** Predicts regions if those rows can be in any home. */
   private final ExpectedHomes anywhere;
+
   /** The scans that read and lock their one row in a single request. They print as "Lock". */
   private final Set<TableScan> lockingGets = Sets.newIdentityHashSet();
+
   /** The subqueries and common tables that are printed already. */
   private final Set<Object> shown = new HashSet<>();
 
@@ -137,16 +141,18 @@ final class PlanText {
 
   /**
    * Adds a node with all that it runs. The special cases are:
+   *
    * <ul>
-   * <li>A {@code Remote} sends its input to the partitions; if it can't now, the input prints as
-   * work of the gateway. ", for many rows" marks one whose scan first tries an index, in case only
-   * few rows match.
-   * <li>A {@code Fallback} has a fast plan, and a slow one that runs only after the fast one has
-   * failed. Only the fast plan is printed.
-   * <li>A {@code Lock} whose scan reads and locks its row in one request gets no line. The scan's
-   * line says "Lock" instead.
-   * <li>A {@code Probe} is the hash table of a join. Its input runs at the gateway. If the join is
-   * inside a fragment, these rows are sent to the partitions, which prints as ", broadcast".
+   *   <li>A {@code Remote} sends its input to the partitions; if it can't now, the input prints as
+   *       work of the gateway. ", for many rows" marks one whose scan first tries an index, in case
+   *       only few rows match.
+   *   <li>A {@code Fallback} has a fast plan, and a slow one that runs only after the fast one has
+   *       failed. Only the fast plan is printed.
+   *   <li>A {@code Lock} whose scan reads and locks its row in one request gets no line. The scan's
+   *       line says "Lock" instead.
+   *   <li>A {@code Probe} is the hash table of a join. Its input runs at the gateway. If the join
+   *       is inside a fragment, these rows are sent to the partitions, which prints as ",
+   *       broadcast".
    * </ul>
    */
   private void add(Node node, Place place) {

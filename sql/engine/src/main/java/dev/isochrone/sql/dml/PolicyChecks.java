@@ -29,7 +29,7 @@ record PolicyChecks(
    * Collects the policies of a write.
    *
    * @param reads whether the statement uses values of its table. Its rows must then also meet the
-   * policies for {@code SELECT}
+   *     policies for {@code SELECT}
    */
   static PolicyChecks of(Target target, Write write, boolean reads) {
     RowSecurity security = target.binding().security();

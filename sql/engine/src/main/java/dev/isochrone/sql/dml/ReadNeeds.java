@@ -52,6 +52,7 @@ final class ReadNeeds {
   private final ExpectedHomes homes;
   private final Execution run;
   private final List<Need> needs;
+
   /** The common tables, subqueries and searches for homes that are counted already. */
   private final Set<Object> seen = Sets.newIdentityHashSet();
 

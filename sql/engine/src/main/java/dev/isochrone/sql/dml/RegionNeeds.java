@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *
  * @param here the region in which the statement runs
  * @param hasShortCommits whether the cluster's format level allows the commits with fewer round
- * trips
+ *     trips
  */
 public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) {
   /** Stands for a number of rows or keys that only a run can tell. */
@@ -54,8 +54,8 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
    * The needs of a query or write. A parameter may be null if its value is unknown.
    *
    * @param areRowsHere whether to assume that the rows and parents which it names are in the
-   * <b>near</b> home, the one that belongs to the region in which it runs. With homes by row, only
-   * a read can tell
+   *     <b>near</b> home, the one that belongs to the region in which it runs. With homes by row,
+   *     only a read can tell
    */
   public static RegionNeeds of(Command command, Execution run, boolean areRowsHere) {
     return at(run.context().store().region(), command, run, areRowsHere);

@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 final class SetClause {
   private final Target target;
   private final ExprBinder exprs;
+
   /**
    * The new row, by position. It begins as the old row's slots, so a column that is not assigned
    * keeps its value.

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 final class StatementBinder {
   private final Binding binding;
   private final List<PlannedWrite> writes = new ArrayList<>();
+
   /** The writes whose returned rows the statement reads. */
   private final Set<PlannedWrite> used = Sets.newIdentityHashSet();
 

@@ -50,9 +50,12 @@ final class Upserts {
    * NOTHING}.
    */
   private final OnConflict clause;
+
   private final Table table;
+
   /** The unique indexes in which conflicts count, as in PostgreSQL. */
   private final List<Index> arbiters;
+
   private final Execution run;
   private final RowWriter writer;
   private final Triggers.Firing inserts;

@@ -68,6 +68,7 @@ final class WriteNeeds {
   private final Context context;
   private final ReadNeeds reads;
   private final List<Need> needs;
+
   /** The cascades that were followed, each as its key, edit and frequency. */
   private final Set<List<Object>> cascades = new HashSet<>();
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param before the writes whose returned rows are used, in their written order
  * @param after the others. As in PostgreSQL, they follow the main part, and the last runs first
  * @param slotCount how many places for values an execution needs; unrelated to the slots of
- * partitions
+ *     partitions
  * @param callEffect what the user's functions that the statement calls may do with tables
  */
 record WritesInWith(

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  *
  * @param table the table that the chain scans
  * @param positions for each value slot that holds a value of the partition key, its position in
- * that key
+ *     that key
  */
 public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
   public static Colocation of(Node chain) {

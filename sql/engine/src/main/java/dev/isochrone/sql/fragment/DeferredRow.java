@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * and runs the same fragment over this row.
  *
  * @param skip how many of the row's results the partition has returned already. A join can give
- * many results for one row
+ *     many results for one row
  */
 record DeferredRow(RowBytes row, long skip) {
   ByteWriter write(ByteWriter out) {
@@ -64,6 +64,7 @@ record DeferredRow(RowBytes row, long skip) {
     return new AbstractIterator<>() {
       /** How many of the row's results were returned. A page reports 0 after the last of them. */
       private long done = skip;
+
       private boolean hasEnded;
 
       @Override

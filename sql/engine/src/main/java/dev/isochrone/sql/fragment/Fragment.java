@@ -42,9 +42,9 @@ public final class Fragment {
    * The output for some scanned rows.
    *
    * @param unfinished 0 if the last scanned row is done. Otherwise the page has ended after so many
-   * of the results that joins give for that row, and the next page begins with the same row
+   *     of the results that joins give for that row, and the next page begins with the same row
    * @param unread how many rows the page has taken from the partition without reaching them; the
-   * next page must read them again
+   *     next page must read them again
    */
   public record Page(Bytes output, long unfinished, int unread) {}
 
@@ -52,6 +52,7 @@ public final class Fragment {
   private final Optional<Stage> reduction;
   private final List<ValueSlot> outputs;
   private final int slotCount;
+
   /**
    * The settings of the statement's session that functions can depend on, such as the time zone.
    */

@@ -107,18 +107,19 @@ final class FragmentReader {
   /**
    * Reads a plan node with its inputs. The nodes whose parts are not obvious have these, in this
    * order:
+   *
    * <ul>
-   * <li>{@code LOOKUP}, the right side of a join whose rows are in the scanned row's partition: its
-   * slots, its columns, the id of its table, the first values of the key, the types of those
-   * values, and the conditions on the found rows.
-   * <li>{@code JOIN}: both sides, and whether it is an outer join.
-   * <li>{@code AGGREGATE}: the input, the grouping keys, the values that those keys determine, the
-   * calls, the outputs, whether it merges the states of an earlier phase, and whether a later phase
-   * follows.
-   * <li>{@code SORT}: the input, the keys (each with flags for descending and nulls first), the
-   * outputs, and the number of rows to keep. The writer has added the query's offset to that
-   * number, so the offset here is null.
-   * <li>{@code LIMIT}: the input, and a list of the limit and the offset.
+   *   <li>{@code LOOKUP}, the right side of a join whose rows are in the scanned row's partition:
+   *       its slots, its columns, the id of its table, the first values of the key, the types of
+   *       those values, and the conditions on the found rows.
+   *   <li>{@code JOIN}: both sides, and whether it is an outer join.
+   *   <li>{@code AGGREGATE}: the input, the grouping keys, the values that those keys determine,
+   *       the calls, the outputs, whether it merges the states of an earlier phase, and whether a
+   *       later phase follows.
+   *   <li>{@code SORT}: the input, the keys (each with flags for descending and nulls first), the
+   *       outputs, and the number of rows to keep. The writer has added the query's offset to that
+   *       number, so the offset here is null.
+   *   <li>{@code LIMIT}: the input, and a list of the limit and the offset.
    * </ul>
    */
   private Node node() throws FormatException {

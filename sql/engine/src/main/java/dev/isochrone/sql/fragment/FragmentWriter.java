@@ -77,16 +77,20 @@ final class FragmentWriter {
   private final Execution run;
   private final TableScan source;
   private final Colocation colocation;
+
   /**
    * The slots that the chain or its caller reads. Only their columns are decoded at the partitions.
    */
   private final Set<ValueSlot> read;
+
   private final ByteWriter out = new ByteWriter(256);
+
   /**
    * The slots that the nodes written so far fill at the partitions. A scalar that reads none of
    * them is sent as a constant.
    */
   private final Set<ValueSlot> filled = new HashSet<>();
+
   /**
    * The other tables in which the fragment looks up rows, within the partition of the scanned row.
    */

@@ -42,8 +42,10 @@ final class Pager implements Batches.Source {
 
   private List<RowBytes> batch = List.of();
   private int batchRowsMax = FIRST_ROWS;
+
   /** The position of the current row in the batch. */
   private int current = -1;
+
   private @Nullable DeferredRow deferred;
   private boolean hasBegun;
   private boolean isCut;

@@ -29,7 +29,7 @@ import java.util.Set;
  * this moment, a shorter one does, and the gateway runs the rest.
  *
  * @param needed the slots, that is, the values of each row, that later nodes read; it leaves the
- * others unset
+ *     others unset
  */
 public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
   /** The scan at the bottom of a chain. */

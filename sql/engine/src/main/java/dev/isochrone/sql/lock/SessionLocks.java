@@ -49,11 +49,13 @@ public final class SessionLocks {
   private final Budget budget;
   private final Runnable checkCancelled;
   private final Set<NamedLock> ofTransaction = new HashSet<>();
+
   /**
    * The locks of {@code ofTransaction} in the order in which they were taken. A savepoint is a
    * length of this list.
    */
   private final List<NamedLock> inOrder = new ArrayList<>();
+
   private final Multiset<NamedLock> ofSession = HashMultiset.create();
 
   /**

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * A call of an aggregate function, such as {@code sum(price) FILTER (WHERE paid)}.
  *
  * @param isDistinct whether rows with equal arguments count once. The binder then appends all
- * arguments to {@code order}, so that such rows follow each other after the sort
+ *     arguments to {@code order}, so that such rows follow each other after the sort
  * @param order the order in which the function gets its rows; empty for any order. It is not empty
- * in a call with {@code DISTINCT} arguments
+ *     in a call with {@code DISTINCT} arguments
  * @param filter the condition for the rows that count
  */
 public record AggregateCall(
@@ -58,8 +58,10 @@ public record AggregateCall(
     private final Execution run;
     private final Memory.Account memory;
     private final Accumulator accumulator;
+
     /** Collects the group's rows until {@code result} sorts them; null if the call has no order. */
     private final @Nullable Sorter waiting;
+
     /**
      * How many of the collected rows the function gets. A strict function skips those with a null
      * argument. A {@code Ranked} accumulator is told this number before its first row.

@@ -53,11 +53,13 @@ final class BatchGroups {
 
   private final Aggregate node;
   private final Execution run;
+
   /**
    * Starts the group with these key values. The row's dependents are loaded into {@code run}
    * before.
    */
   private final Function<@Nullable Object[], Groups.Group> start;
+
   private final Map<List<@Nullable Object>, Groups.Group> groups = new LinkedHashMap<>();
 
   // These three fields describe the last batch, by the positions of its rows. `keys` has the values

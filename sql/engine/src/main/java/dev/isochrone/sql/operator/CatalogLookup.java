@@ -38,6 +38,7 @@ public record CatalogLookup(
     final ListMultimap<Object, @Nullable Object[]> rows = ArrayListMultimap.create();
     final Set<Object> asked = new HashSet<>();
     long computed;
+
     /** Whether {@code rows} has the whole table, so that no key needs asking any more. */
     boolean isWhole;
   }

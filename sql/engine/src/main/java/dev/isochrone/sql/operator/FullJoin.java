@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  * of the {@code Execution}, where expressions read them.
  *
  * @param right its {@code keys} are the hashed expressions over a right row, and its {@code values}
- * those over a left row that must equal them
+ *     those over a left row that must equal them
  * @param scalars the conditions that a pair with equal keys must also meet
  * @param position a slot for the number of each right row, by which the matched rows are noted
  */

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
  * @param prefersHash whether the planner expects the lookups to cost more than the hash table. It
- * takes effect once the outer rows fill a whole batch
+ *     takes effect once the outer rows fill a whole batch
  */
 public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, boolean prefersHash)
     implements Node, Prefetcher {
@@ -67,10 +67,14 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
 
     /** The partners of the current batch of outer rows, by their keys. */
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
+
     double cost;
+
     /** The estimated cost of filling the hash table; empty until it was needed. */
     OptionalDouble scanCost = OptionalDouble.empty();
+
     boolean hasFullBatch;
+
     /** Whether {@code byHash} has taken over. */
     boolean isHashed;
   }
@@ -155,7 +159,8 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
         last = path().evaluate(run);
         last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
       } catch (SqlException e) {
-        Fallback.rethrowUnlessValueError(e); // The row's own lookup fails, if the query comes to that.
+        Fallback.rethrowUnlessValueError(
+            e); // The row's own lookup fails, if the query comes to that.
       }
     }
     Lookup all = last.with(List.copyOf(prefixes.values()));
@@ -219,15 +224,16 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
    * Adds the cost of a lookup, and decides whether the hash table takes over.
    *
    * <p>It always does if the transaction can't use the index. Otherwise all of this must hold:
+   *
    * <ul>
-   * <li>The lookups have cost more than the scan for the hash table would, or the planner prefers
-   * that scan and the outer rows have filled a batch.
-   * <li>The commit does not validate reads. It would have to validate the whole table instead of a
-   * few keys.
-   * <li>{@code enable_seqscan} allows a scan.
-   * <li>The scan asks no further regions. If the statement names the rows' homes, the scan must
-   * stay within them. Otherwise its regions must be among those that the lookups have asked, or
-   * that other scans of the statement ask anyway.
+   *   <li>The lookups have cost more than the scan for the hash table would, or the planner prefers
+   *       that scan and the outer rows have filled a batch.
+   *   <li>The commit does not validate reads. It would have to validate the whole table instead of
+   *       a few keys.
+   *   <li>{@code enable_seqscan} allows a scan.
+   *   <li>The scan asks no further regions. If the statement names the rows' homes, the scan must
+   *       stay within them. Otherwise its regions must be among those that the lookups have asked,
+   *       or that other scans of the statement ask anyway.
    * </ul>
    */
   private boolean turnsToHash(Lookup lookup, Progress progress, Execution run) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param scalars the conditions
  * @param batchRowsMax how many rows it locks in one request
  * @param needsSnapshot whether the statement also reads other rows. After a wait for a lock, it
- * must still see those as they were before the wait
+ *     must still see those as they were before the wait
  * @param isTarget whether the statement takes all rows, and then updates or deletes them
  */
 public record Lock(

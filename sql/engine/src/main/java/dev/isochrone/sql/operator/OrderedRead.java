@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param scan its path need not have the partition key
  * @param order over the slots of the scan
  * @param movesNulls whether the query wants the nulls of the first key without an equality at the
- * other end than the index has them, so that they need a range of their own. An example is {@code
- * ORDER BY b NULLS FIRST} if the index has the nulls of {@code b} last
+ *     other end than the index has them, so that they need a range of their own. An example is
+ *     {@code ORDER BY b NULLS FIRST} if the index has the nulls of {@code b} last
  */
 public record OrderedRead(
     TableScan scan, ScanDirection direction, List<SortKey> order, boolean movesNulls)

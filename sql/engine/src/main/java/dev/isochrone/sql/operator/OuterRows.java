@@ -168,8 +168,9 @@ final class OuterRows implements Node.Cursor {
       }
       if (in == null) {
         return false;
-      // While the present round returns its rows, the next one is collected in steps, GROWTH times
-      // as fast. So the next round is empty only if the input has ended.
+        // While the present round returns its rows, the next one is collected in steps, GROWTH
+        // times
+        // as fast. So the next round is empty only if the input has ended.
       } else if (returned++ % ROWS_PER_STEP == 0) {
         collect(GROWTH * ROWS_PER_STEP);
       }
@@ -217,6 +218,7 @@ final class OuterRows implements Node.Cursor {
               .limit(keepsOrder ? 1 : spilled.partCount())
               .toList();
       private FileQueue.Reader reader = new FileQueue(memory).read();
+
       /** The index of the next queue to read. Unless the order is kept, it is also its part. */
       private int next;
 

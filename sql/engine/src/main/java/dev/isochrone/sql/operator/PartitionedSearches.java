@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Answers many searches of a {@link SpilledIndex} by one pass over it. That hash table is in a
  * file, divided into parts by hash. This is a grace hash join that keeps the order of the outer
  * rows:
+ *
  * <ol>
- * <li>The hash of each outer row is added, as a <b>question</b>, to the queue of its part.
- * <li>One part after another is loaded, and its <b>answers</b> are written in the order of its
- * questions.
- * <li>The join passes over the outer rows again. Each finds its answer next in its part's queue.
+ *   <li>The hash of each outer row is added, as a <b>question</b>, to the queue of its part.
+ *   <li>One part after another is loaded, and its <b>answers</b> are written in the order of its
+ *       questions.
+ *   <li>The join passes over the outer rows again. Each finds its answer next in its part's queue.
  * </ol>
  *
  * <p>An answer has all rows of its hash, so any search for that hash can use it. Neighbours with

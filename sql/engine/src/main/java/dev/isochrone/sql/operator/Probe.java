@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param values expressions over the outer row, one for each key
  * @param outputs those of the input that its keys or later nodes read
  * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the
- * bottom of the input; 0 for no narrow table
+ *     bottom of the input; 0 for no narrow table
  */
 public record Probe(
     Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements Stage {
   /** Each batch may have so many times the rows of the one before. */
   private static final int GROWTH = 8;
+
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
   /**
@@ -111,8 +112,10 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     private final Prefetcher prefetcher = (Prefetcher) prefetcher();
     private final List<ValueSlot> slots = input.outputs();
     private final Cursor source;
+
     /** The rows of the present batch, as copies of their slots. */
     private final List<@Nullable Object[]> batch = new ArrayList<>();
+
     /** Loads the rows of the batch back into the slots, one after the other. */
     private Cursor replay = () -> false;
 

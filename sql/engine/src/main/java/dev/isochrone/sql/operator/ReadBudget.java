@@ -39,18 +39,23 @@ final class ReadBudget {
 
   /** The scan with which the fallback begins. */
   private final TableScan rival;
+
   private final long wanted;
   private final Execution run;
+
   /**
    * The remaining entries of each lookup in the race. A lookup for an {@code OR} is a union of
    * several index paths.
    */
   private final List<Iterator<?>> lookups = new ArrayList<>();
+
   /** The number of rows that cost as much as half a scan; computed when it is first needed. */
   private OptionalDouble rowsMax = OptionalDouble.empty();
+
   private long rows;
   private int headStart;
   private boolean isSpent;
+
   /** Whether the ordered read may run to its end, whatever it costs. */
   private boolean isLifted;
 

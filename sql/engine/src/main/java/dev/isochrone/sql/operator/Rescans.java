@@ -130,10 +130,13 @@ final class Rescans {
   private static final class Group {
     /** How many rows of the input the conditions have rejected. */
     long rejected;
+
     /** How many candidates from the hash tables the conditions have rejected. */
     long rejectedFromTable;
+
     /** How many rows the last attempt to hash the group was allowed to read. */
     long triedRows;
+
     List<Hashed> tables = List.of();
   }
 
@@ -144,6 +147,7 @@ final class Rescans {
   private final Supplier<Optional<Hashing>> hashing = Suppliers.memoize(this::findHashing);
   private final Supplier<Memory.Account> counters;
   private long tablesBytes;
+
   /** Whether {@code filter} has been called before, so that the input is now read again. */
   private boolean isRepeated;
 
@@ -189,7 +193,8 @@ final class Rescans {
     try {
       group.tables.forEach(each -> each.search().find(each.table(), found, run));
     } catch (SqlException e) {
-      Fallback.rethrowUnlessValueError(e); // The conditions as written may not need the value that fails.
+      Fallback.rethrowUnlessValueError(
+          e); // The conditions as written may not need the value that fails.
       return Optional.empty();
     }
     return Optional.of(

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  *
  * @param ordered the index paths by which some of the scans may be read in order instead
  * @param appends the nodes that read tables with {@code PARTITION BY}. They may skip the scans of
- * some partitions
+ *     some partitions
  */
 public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> appends) {
   public Scans(List<TableScan> all) {

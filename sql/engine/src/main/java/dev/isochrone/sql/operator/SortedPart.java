@@ -28,6 +28,7 @@ final class SortedPart {
 
   private final SpillFile file;
   private final ImmutableIntArray firstHashes;
+
   /** The position of each block in the file, followed by the end of the last block. */
   private final ImmutableLongArray bounds;
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Sorter {
   /** Under a limit, so many unwanted rows may pile up before they are sorted and dropped. */
   private static final int SURPLUS_MIN = 1_024;
+
   private static final int BLOCK_BYTES = 16 << 10;
 
   /** What a merge reads at once, from all its runs together. */

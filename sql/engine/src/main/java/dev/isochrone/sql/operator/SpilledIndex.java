@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * in the statement's temporary file. The hashes divide the rows into <b>parts</b>, each of which
  * has its rows in the order of their arrival. The builder calls {@code add} for each row and then
  * {@code finish}. After that, a search for a hash takes the first of these ways that applies:
+ *
  * <ol>
- * <li>A join has loaded the part of the hash into memory ({@code keep}).
- * <li>A join has computed the answer ahead ({@link PartitionedSearches}).
- * <li>The search scans its part, until such scans have read half of the table.
- * <li>The search reads one block of a sorted copy of its part ({@link SortedPart}).
+ *   <li>A join has loaded the part of the hash into memory ({@code keep}).
+ *   <li>A join has computed the answer ahead ({@link PartitionedSearches}).
+ *   <li>The search scans its part, until such scans have read half of the table.
+ *   <li>The search reads one block of a sorted copy of its part ({@link SortedPart}).
  * </ol>
  *
  * <p>The last two ways are slow. So a join that searches often collects many outer rows, a
@@ -42,19 +43,27 @@ final class SpilledIndex extends RowIndex {
 
   private final Memory.Account memory;
   private final List<FileQueue> parts;
+
   /** For each part, its copy sorted by hash; null until a search needs it. */
   private final @Nullable SortedPart[] sorted;
+
   private long rowCount;
   private long bytes;
+
   /** How many searches have read the file by themselves since the last round began. */
   private long searches;
+
   /** How much single searches have read by scanning whole parts. */
   private long scannedBytes;
+
   private boolean hasHadRound;
+
   /** The answers that a join has computed ahead; null if none has. */
   private @Nullable PartitionedSearches prepared;
+
   /** The part {@code keptPart} in memory; null if no part is loaded. */
   private @Nullable RowIndex kept;
+
   private int keptPart;
 
   /** Creates an empty index. Until {@code finish}, it takes about {@code bufferBytes} of memory. */

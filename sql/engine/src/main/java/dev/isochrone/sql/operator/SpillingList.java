@@ -29,8 +29,10 @@ final class SpillingList {
   private record Block(long from, long to) {}
 
   private final Memory.Account memory;
+
   /** The rows after the spilled ones, which are still in memory. */
   private final List<@Nullable Object[]> tail = new ArrayList<>();
+
   private final List<Block> blocks = new ArrayList<>(0);
 
   /** The position of each block's first row. */
@@ -39,8 +41,10 @@ final class SpillingList {
   /** The cached blocks by their numbers, the least recently used first. */
   private final Map<Integer, List<@Nullable Object[]>> kept =
       new LinkedHashMap<>(KEPT_BLOCKS, 1, /* accessOrder= */ true);
+
   /** The number of rows in the file. */
   private int spilled;
+
   private int width;
 
   SpillingList(Memory.Account memory) {

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param outputs one for each column, and one for the row's key
  * @param path the path that needs no trial; empty to scan
  * @param trials other ways to its rows, best first. Each is a union of paths, one for each branch
- * of an {@code OR}. It takes one if a {@link Trial} finds few rows there
+ *     of an {@code OR}. It takes one if a {@link Trial} finds few rows there
  * @param homeValues what its own conditions say about the home column
  * @param implied the homes that follow from the rest of the statement
  */

@@ -42,6 +42,7 @@ final class Trial {
   private final Context context;
   private final TableReader reader;
   private final List<Lookup> lookups;
+
   /** Whether the first rows were all that the trial finds. */
   private final boolean hasEnded;
 
@@ -106,13 +107,13 @@ final class Trial {
    * sample. It wins without the sample in these cases:
    *
    * <ul>
-   * <li>It has no rival, and {@code enable_seqscan} is off, or a scan would have to parse the text
-   * of each row.
-   * <li>It reads an index of a multi-master table ({@code isPerCopy}), whose replicas scan by
-   * themselves if that is cheaper.
-   * <li>It is a range of an index, and the commit validates the transaction's reads. A scan would
-   * widen what the commit validates to rows outside that range.
-   * <li>It is a range of an index, and there is no sample.
+   *   <li>It has no rival, and {@code enable_seqscan} is off, or a scan would have to parse the
+   *       text of each row.
+   *   <li>It reads an index of a multi-master table ({@code isPerCopy}), whose replicas scan by
+   *       themselves if that is cheaper.
+   *   <li>It is a range of an index, and the commit validates the transaction's reads. A scan would
+   *       widen what the commit validates to rows outside that range.
+   *   <li>It is a range of an index, and there is no sample.
    * </ul>
    *
    * <p>A path counts as a range if at least one end has a value, and its rows are not spread over

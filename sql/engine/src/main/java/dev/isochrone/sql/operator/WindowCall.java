@@ -29,8 +29,8 @@ public record WindowCall(
    * An end of a frame.
    *
    * @param operands none without an offset. For {@code ROWS} and {@code GROUPS}, the offset. For
-   * {@code RANGE}, three: the offset, the sort key's value at the bound, and the sort key in the
-   * type of that value
+   *     {@code RANGE}, three: the offset, the sort key's value at the bound, and the sort key in
+   *     the type of that value
    */
   public record Bound(Window.Bound.Kind kind, List<Scalar> operands) {
     Bound map(UnaryOperator<Scalar> change) {

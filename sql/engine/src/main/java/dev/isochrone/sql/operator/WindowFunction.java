@@ -31,7 +31,7 @@ public enum WindowFunction {
    * Computes the function's value for one row.
    *
    * @param rows the rows of one {@code PARTITION BY} group, in the window's order. Rows that are
-   * equal in that order are peers, and {@code rows.group} numbers these sets of peers from 0
+   *     equal in that order are peers, and {@code rows.group} numbers these sets of peers from 0
    * @param row the position among them, from 0
    */
   @Nullable Object evaluate(WindowPartition rows, int row) {

@@ -34,8 +34,10 @@ public final class EqualColumns {
   /** Has an edge between two columns of the plan ({@code ValueSlot}s) that are equal. */
   private final MutableGraph<ValueSlot> equal =
       GraphBuilder.undirected().allowsSelfLoops(true).build();
+
   /** The columns that equal a value which depends on no row, such as a constant or parameter. */
   private final Set<ValueSlot> given = new HashSet<>();
+
   private final Set<Node> seen = Sets.newIdentityHashSet();
 
   private EqualColumns() {}

@@ -44,6 +44,7 @@ final class Equalities {
    * current row, such as a column of a scan.
    */
   private final SetMultimap<ValueSlot, ValueSlot> others = LinkedHashMultimap.create();
+
   /** For each slot, the values that it must equal and that are known before any row is read. */
   private final SetMultimap<ValueSlot, IndexPath.Equality> constants = LinkedHashMultimap.create();
 
@@ -78,12 +79,14 @@ final class Equalities {
 
   /**
    * Adds what one node of an unplanned query says.
+   *
    * <ul>
-   * <li>The conditions of a filter bind the columns below it.
-   * <li>The conditions of a join are filters in its right side, so they bind that side anyway. In
-   * an inner join they also bind the left side, because a left row without a partner is dropped.
-   * <li>Each output of a projection, or of a use of a {@code WITH} query, equals the slot that it
-   * copies.
+   *   <li>The conditions of a filter bind the columns below it.
+   *   <li>The conditions of a join are filters in its right side, so they bind that side anyway. In
+   *       an inner join they also bind the left side, because a left row without a partner is
+   *       dropped.
+   *   <li>Each output of a projection, or of a use of a {@code WITH} query, equals the slot that it
+   *       copies.
    * </ul>
    */
   void add(Node node) {
@@ -118,12 +121,14 @@ final class Equalities {
   /**
    * Binds the scanned columns behind a slot to the other side of an equality. {@code isAny} says
    * that the other side is an array, of which any element may be equal. There are three cases:
+   *
    * <ul>
-   * <li>The other side reads no slot and has no subquery. It is a constant, or a list of constants.
-   * <li>It is a subquery, as in {@code x = (SELECT y ...)}. For {@code x IN (SELECT y ...)}, it
-   * binds {@code x} to {@code y}, and also {@code y} to {@code x}, because a row of the subquery
-   * matters only if it equals {@code x}.
-   * <li>It is any other single value, which {@code bind} uses only if it is a slot.
+   *   <li>The other side reads no slot and has no subquery. It is a constant, or a list of
+   *       constants.
+   *   <li>It is a subquery, as in {@code x = (SELECT y ...)}. For {@code x IN (SELECT y ...)}, it
+   *       binds {@code x} to {@code y}, and also {@code y} to {@code x}, because a row of the
+   *       subquery matters only if it equals {@code x}.
+   *   <li>It is any other single value, which {@code bind} uses only if it is a slot.
    * </ul>
    */
   private void requireEqual(ValueSlot slot, Comparison found, Node rows) {

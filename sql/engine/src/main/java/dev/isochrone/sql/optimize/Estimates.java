@@ -57,15 +57,19 @@ final class Estimates {
   private record Origin(TableScan scan, int position) {}
 
   private final Context context;
+
   /** The column of a table from which each slot gets its values. {@code rows} fills it. */
   private final Map<ValueSlot, Origin> origins = new HashMap<>();
+
   private final Map<Table, Sample> samples = new HashMap<>();
   private final Map<ValueSlot, Double> distinct = new HashMap<>();
+
   /**
    * For each tested condition, the rows of its table's sample that meet it; empty if it can't be
    * tested.
    */
   private final IdentityHashMap<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
+
   private final IdentityHashMap<Node, Double> rows = new IdentityHashMap<>();
 
   Estimates(Context context) {

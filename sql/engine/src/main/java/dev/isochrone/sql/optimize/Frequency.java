@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value the side of the equality that has the parameters
  * @param isAny whether {@code value} is an array, as in {@code status = ANY($1)}. The counts of its
- * elements are then added
+ *     elements are then added
  * @param common the hash keys of the values above the lowest level, with their counts
  */
 record Frequency(Scalar value, boolean isAny, Multiset<Object> common) {

@@ -54,7 +54,7 @@ final class HomeInference {
    *
    * @param index the OID of the unique index that has the value
    * @param mayBeAbsent whether the named row may be missing, because the foreign key to it is
-   * deferrable. Its children can then have several homes
+   *     deferrable. Its children can then have several homes
    */
   private record Tie(TableScan scan, int index, boolean mayBeAbsent) {
     boolean sharesHomeWith(Tie other) {

@@ -71,6 +71,7 @@ final class IndexChoice {
    * The OIDs of the tables to which values from other rows must not be sent, because of residency.
    */
   private final Set<Integer> distantTables;
+
   private final Context context;
 
   IndexChoice(Set<Integer> distantTables, Context context) {

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds what the conditions of a scan say about each index of its table: equalities for the leading
- * keys, and bounds for the next ones. For an inverted index, it finds searches such as {@code tags
- * @> $1}. The result is an {@link IndexPath}.
+ * keys, and bounds for the next ones. For an inverted index, it finds searches such as {@code
+ * tags @> $1}. The result is an {@link IndexPath}.
  *
  * <p>A <b>key</b> is one column or expression of an index; but {@code index.isKey()} says that the
  * index is the table's own stored key. The <b>alternatives</b> of a condition are its branches when
@@ -242,7 +242,7 @@ final class IndexPaths {
    * lookup for each element.
    *
    * @param hasNulls whether the index has entries for a null in this key, so that {@code IS NULL}
-   * counts
+   *     counts
    */
   private Optional<Equality> equality(Scalar key, boolean hasNulls) {
     return comparisons.stream()

@@ -57,8 +57,10 @@ final class JoinGraph {
   private final IndexChoice indexes;
   private final Estimates estimates;
   private final List<Scalar> conditions;
+
   /** For each output of an input, the bit of that input. */
   private final Map<ValueSlot, Integer> bits = new HashMap<>();
+
   private final List<Part> inputs = new ArrayList<>();
 
   /** The inputs that each condition reads. */

@@ -40,7 +40,7 @@ final class JoinOrder {
    * An input, and the conditions that can be tested once it is joined.
    *
    * @param isByKey whether these conditions fix a key of the input, or the leading columns of an
-   * index
+   *     index
    */
   record Step(Node input, List<Scalar> conditions, boolean isByKey) {}
 
@@ -58,12 +58,15 @@ final class JoinOrder {
   private final Set<ValueSlot> missing = new HashSet<>();
 
   private final Set<ValueSlot> joined = new HashSet<>();
+
   /**
    * Whether the inputs so far certainly have at most one row, so that any input may follow them.
    */
   private boolean isOneRow = true;
+
   /** The sum of the penalties of the steps so far. */
   private int penalty;
+
   private JoinWidth width = JoinWidth.UNKNOWN;
 
   JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
@@ -176,13 +179,13 @@ final class JoinOrder {
    * better input:
    *
    * <ol>
-   * <li>has the lower penalty;
-   * <li>depends on outer rows. It can't be hashed, so it comes as early as possible;
-   * <li>does not multiply the rows so far;
-   * <li>is narrowed more by the conditions that can be tested now;
-   * <li>has an equality with other slots among these conditions;
-   * <li>would be narrowed less by all remaining conditions. An input that later inputs can narrow
-   * gains from waiting for them.
+   *   <li>has the lower penalty;
+   *   <li>depends on outer rows. It can't be hashed, so it comes as early as possible;
+   *   <li>does not multiply the rows so far;
+   *   <li>is narrowed more by the conditions that can be tested now;
+   *   <li>has an equality with other slots among these conditions;
+   *   <li>would be narrowed less by all remaining conditions. An input that later inputs can narrow
+   *       gains from waiting for them.
    * </ol>
    */
   private Comparator<Input> worth() {

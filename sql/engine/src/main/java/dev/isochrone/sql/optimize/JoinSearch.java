@@ -92,11 +92,13 @@ final class JoinSearch {
   private final Estimates estimates;
   private final JoinGraph graph;
   private final JoinWidth width;
+
   /**
    * Whether an input reads only known homes of a by-row table, such as one tenant's. A step that
    * would ask all homes then gets a {@code homePenalty}.
    */
   private final boolean hasKnownHomes;
+
   /** Caches the steps by their part, and by the positions of the conditions that join it. */
   private final IdentityHashMap<Part, Map<BitSet, Step>> steps = new IdentityHashMap<>();
 

@@ -71,6 +71,7 @@ public final class Planner {
   private final IndexChoice indexes;
   private final Estimates estimates;
   private final HomeInference homes;
+
   /**
    * The policies of row security for the statement's scans. A condition is "harmless" to them if it
    * can neither fail nor have an effect.
@@ -84,7 +85,7 @@ public final class Planner {
    * Creates a planner for one statement.
    *
    * @param distantTables the OIDs of the tables to which values from rows are never sent, because
-   * they could leave their residency domain
+   *     they could leave their residency domain
    */
   public Planner(Set<Integer> distantTables, Context context) {
     this(
@@ -206,14 +207,15 @@ public final class Planner {
    * Like {@link #scanWithoutBranches}, for a table with policies of row security. The policies are
    * tested before any condition that could reveal a hidden row, as {@code 1 / salary > 0} could by
    * its error. There are three cases:
+   *
    * <ul>
-   * <li>The scan is not repeated, or its index depends on the outer row in a way that a {@code
-   * KeyLookup} can't run. It is simply filtered.
-   * <li>It is repeated, and reads the same rows for each outer row. Those that pass the policies
-   * and the conditions on this table alone go into a hash table.
-   * <li>It can look up the partners of each outer row. The {@code KeyLookup} tests only the
-   * harmless conditions and the policies, and may switch to that hash table. A filter above it
-   * tests the other conditions.
+   *   <li>The scan is not repeated, or its index depends on the outer row in a way that a {@code
+   *       KeyLookup} can't run. It is simply filtered.
+   *   <li>It is repeated, and reads the same rows for each outer row. Those that pass the policies
+   *       and the conditions on this table alone go into a hash table.
+   *   <li>It can look up the partners of each outer row. The {@code KeyLookup} tests only the
+   *       harmless conditions and the policies, and may switch to that hash table. A filter above
+   *       it tests the other conditions.
    * </ul>
    */
   private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {

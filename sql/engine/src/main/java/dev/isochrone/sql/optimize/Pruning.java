@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * in one request.
  *
  * @param outerRowsMax for the hash table of a join, a {@link Probe}: up to how many outer rows
- * their keys become a <b>key filter</b> on its scan, so that it holds only the rows that can match;
- * 0 for never
+ *     their keys become a <b>key filter</b> on its scan, so that it holds only the rows that can
+ *     match; 0 for never
  */
 record Pruning(ToIntFunction<Probe> outerRowsMax) {
   /**

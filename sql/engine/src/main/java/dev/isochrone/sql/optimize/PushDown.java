@@ -246,8 +246,10 @@ final class PushDown {
   /** A chain that is about to take a node. */
   private final class Chain {
     private final Node top;
+
     /** Whether residency forbids sending values from other rows to the chain's table. */
     private final boolean isDistant;
+
     /** The slots that get their values at the partition. */
     private final Set<ValueSlot> filled = new HashSet<>();
 
@@ -274,7 +276,7 @@ final class PushDown {
      * rows, while the chain has so few that sending the chain's keys is better.
      *
      * @param canSendKeys whether a hash join could filter its scan by the chain's keys instead of a
-     * broadcast. That is false for the hash table that replaces a lookup
+     *     broadcast. That is false for the hash table that replaces a lookup
      */
     private boolean canRun(Node node, boolean canSendKeys) {
       // The right side of a join is a KeyLookup, which finds each row's partners by an index, or a

@@ -138,12 +138,13 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
    * first table it would lose that confinement, and ask all homes.
    *
    * <p>So the table qualifies in any of these cases:
+   *
    * <ul>
-   * <li>Some scan of the plan asks all homes of a table with homes by row anyway.
-   * <li>The scan's own conditions, or the rest of the statement, name its homes.
-   * <li>The table is global, and all scans of tables with homes by row know their homes from the
-   * statement.
-   * <li>The scan is not confined, and so has nothing to lose.
+   *   <li>Some scan of the plan asks all homes of a table with homes by row anyway.
+   *   <li>The scan's own conditions, or the rest of the statement, name its homes.
+   *   <li>The table is global, and all scans of tables with homes by row know their homes from the
+   *       statement.
+   *   <li>The scan is not confined, and so has nothing to lose.
    * </ul>
    */
   private static Optional<ValueSlot> joinedColumn(Sort sort) {

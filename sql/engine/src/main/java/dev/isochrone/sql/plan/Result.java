@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param verb the command tag without its count, such as {@code INSERT 0}
  * @param count the rows that it has written; empty for a query, whose tag counts the returned rows
  * @param homes the home regions that may have to be read for the remaining rows. Before the first
- * rows of a long query go to the client, the engine uses them to make the rest of the query safe
- * from conflicts
+ *     rows of a long query go to the client, the engine uses them to make the rest of the query
+ *     safe from conflicts
  */
 public record Result(
     Iterator<@Nullable Object[]> rows,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * it, and so runs for each of that query's rows.
  *
  * @param value the only column of the plan. Its slot is unique in the statement, so it also
- * identifies the subquery
+ *     identifies the subquery
  * @param outerSlots the columns of the surrounding queries that the plan reads
  */
 public record Subquery(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param level {@code ROW} or {@code STATEMENT}
  * @param operation the event that has fired the trigger, such as {@code INSERT}
  * @param transitionTables all old or new rows of the statement, by the names that the trigger's
- * {@code REFERENCING} clause gives them
+ *     {@code REFERENCING} clause gives them
  */
 // It is never compared.
 @SuppressWarnings("ArrayRecordComponent")

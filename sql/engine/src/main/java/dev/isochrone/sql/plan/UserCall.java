@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * and never runs at a partition.
  *
  * @param parameterTypes the types of all parameters, output parameters included. A polymorphic type
- * such as {@code anyelement} is replaced by the type that it has in this call
+ *     such as {@code anyelement} is replaced by the type that it has in this call
  * @param type the type of the result
  * @param operands one for each parameter that takes an argument
  * @param defaulted the positions of the operands that the call has omitted

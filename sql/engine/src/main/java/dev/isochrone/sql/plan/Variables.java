@@ -17,7 +17,7 @@ public interface Variables {
    * {@code $1}.
    *
    * @param parts the variable's name, which may follow the label of its block, as in {@code
-   * outer.total}
+   *     outer.total}
    */
   Optional<Scalar> find(List<String> parts);
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * under the home that is the arbiter of its value.
  *
  * @param prefixes distinct values of the leading columns, all of one length; one empty list for a
- * bare range. In an inverted index, the only value is a {@link TokenQuery}
+ *     bare range. In an inverted index, the only value is a {@link TokenQuery}
  * @param from with {@code to}, the bounds of the next columns
  * @param isCovered whether the entries have all values that the caller reads
  * @param homes where to look in a table with a locality; empty to leave that to the reader

@@ -108,7 +108,7 @@ public record RowLocker(SqlTransaction transaction, Table table) {
    *
    * @param isAnyWanted whether the key is the only condition, so that it can wait for an unread row
    * @return a list with the result of {@link #lockFound} for that row. The list is empty if the
-   * caller must read the row after all, because it may be absent or unwanted
+   *     caller must read the row after all, because it may be absent or unwanted
    */
   public List<Optional<@Nullable Object[]>> lockUnread(
       Key key,

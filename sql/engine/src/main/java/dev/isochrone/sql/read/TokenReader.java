@@ -64,7 +64,7 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
    * A row that has a token.
    *
    * @param position the bytes of the row's key, which order the entries of a token. They lack the
-   * home, so rows in different homes can have the same position
+   *     home, so rows in different homes can have the same position
    */
   private record Posting(Bytes position, Key row) {}
 
@@ -154,6 +154,7 @@ record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
   /** Gives the rows of each position that all remaining clauses have. */
   private static final class Intersection extends AbstractIterator<Iterator<Key>> {
     private final List<PeekingIterator<Posting>> clauses = new ArrayList<>();
+
     /** How many entries each clause has passed without a match. */
     private final Multiset<PeekingIterator<Posting>> passed = HashMultiset.create();
 

@@ -31,8 +31,10 @@ final class BodyCheck {
   private final FunctionRunner runner;
   private final Host host;
   private final List<Functions.BodyError> errors = new ArrayList<>();
+
   /** The row type of each cursor's query, by the cursor's name. */
   private final Map<String, Type> cursors = new HashMap<>();
+
   /** The line that is being checked, for the errors. */
   private int line;
 

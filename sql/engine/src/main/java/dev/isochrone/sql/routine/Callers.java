@@ -157,7 +157,7 @@ final class Callers {
    * those from before.
    *
    * @param isComputed whether the text comes from {@code EXECUTE}, and so could contain carried
-   * values
+   *     values
    */
   Returned define(
       Definition statement, boolean isComputed, Resolver resolver, Supplier<Returned> work) {

@@ -25,11 +25,13 @@ final class Conversions {
 
   private final Library library;
   private final Context context;
+
   /**
    * The compiled conversions, by the types of their inputs and results. They are valid for the
    * schema {@code boundFor}.
    */
   private final Map<List<Type>, RowExpression> bound = new HashMap<>();
+
   private @Nullable Schema boundFor;
 
   Conversions(Library library, Context context) {

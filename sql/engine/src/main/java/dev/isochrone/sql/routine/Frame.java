@@ -57,6 +57,7 @@ public final class Frame implements Variables {
   private final List<Entry> entries = new ArrayList<>();
   private final Program.NameConflict onConflict;
   private final Memory.Account memory;
+
   /**
    * Whether {@code find} gives a variable's present value as a constant, instead of a parameter.
    */

@@ -43,12 +43,15 @@ public final class FunctionRunner implements Functions {
   private final Library library;
   private final Context context;
   private final Host host;
+
   /**
    * The statements that wait for the functions which they have called. It keeps a function's DDL
    * away from their tables, and keeps functions from taking values out of a residency domain.
    */
   private final Callers callers;
+
   private final Conversions conversions;
+
   /**
    * By the OIDs of tables, how many statements of volatile functions have named them. A write that
    * sees this count rise writes its rows one by one, so that such a function sees the earlier ones.

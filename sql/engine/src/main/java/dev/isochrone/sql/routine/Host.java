@@ -26,7 +26,7 @@ public interface Host {
      * Runs the statement, and keeps up to {@code rowsMax} of its rows.
      *
      * @param isVolatile whether the function is {@code VOLATILE}. Then the statement sees the
-     * writes so far; otherwise it has its caller's snapshot
+     *     writes so far; otherwise it has its caller's snapshot
      */
     Returned run(Frame frame, long rowsMax, boolean isVolatile);
   }

@@ -20,7 +20,7 @@ final class LocalCursors implements AutoCloseable {
    * A declared cursor.
    *
    * @param variables the size of the frame at the declaration. The cursor's query sees only these
-   * first variables
+   *     first variables
    */
   private record Declared(Pl.DeclareCursor cursor, int variables) {}
 

@@ -18,7 +18,7 @@ import java.util.Optional;
  * The result of a statement that a user's function has run. Its rows last until it is closed.
  *
  * @param type a record type of its columns; empty for a statement that returns no rows, such as an
- * {@code INSERT} without {@code RETURNING}
+ *     {@code INSERT} without {@code RETURNING}
  * @param count the rows that it has written or returned
  */
 public record Returned(Optional<Type> type, RowSpool rows, long count, Memory memory)

@@ -24,6 +24,7 @@ final class TriggerVariables {
 
   private final TriggerCall call;
   private final Type rowType;
+
   /** For each field of {@code NEW} and {@code OLD}, its position in the table's row. */
   private final List<Integer> positions;
 

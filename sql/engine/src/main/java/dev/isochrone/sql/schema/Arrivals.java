@@ -65,9 +65,9 @@ public final class Arrivals {
    * Prepares the fitting of objects from the saved schema into the live one.
    *
    * @param salt new ids are derived from it, so an interrupted restore with the same salt finds the
-   * same ids again
+   *     same ids again
    * @param savedAt roles that were dropped or created since then get no saved rights; MAX if roles
-   * go by name
+   *     go by name
    */
   public Arrivals(Schema saved, Schema live, long salt, HlcTimestamp savedAt) {
     this.savedAt = savedAt;
@@ -244,9 +244,9 @@ public final class Arrivals {
    * its time of creation. There are two cases:
    *
    * <ul>
-   * <li>The live role of that name was created after the save, so it is another role.
-   * <li>{@code CREATE ROLE} had made the saved role ({@code isDeclared}), the cluster no longer has
-   * that very role, and it is not among the arrivals.
+   *   <li>The live role of that name was created after the save, so it is another role.
+   *   <li>{@code CREATE ROLE} had made the saved role ({@code isDeclared}), the cluster no longer
+   *       has that very role, and it is not among the arrivals.
    * </ul>
    *
    * <p>If {@code savedAt} is MAX, roles go by name, and neither case applies.
@@ -281,6 +281,7 @@ public final class Arrivals {
     private final List<SqlObject> objects;
     private final Map<Integer, TableSpec> begun;
     private final Schema begunSchema;
+
     /** For the saved id of each arrival, the id that it gets. */
     private final Map<Long, Long> ids = new HashMap<>();
 
@@ -292,6 +293,7 @@ public final class Arrivals {
      * and those that arrivals have chosen.
      */
     private final Set<List<String>> names = new HashSet<>();
+
     private final Set<TableName> storedNames = new HashSet<>();
     private final List<String> notes = new ArrayList<>();
     private final Set<String> formerRoles;

@@ -46,14 +46,14 @@ public final class ColumnReader {
    *
    * @param keyPart its position in the key, if it is there
    * @param missing the value of rows that lack the field, because they were written before the
-   * column was added
+   *     column was added
    */
   public record Source(Type type, Form form, int keyPart, String field, Value missing) {
     /**
      * Decodes the column's value.
      *
      * @param stored the value of its field, or the whole document for the form {@code DOCUMENT};
-     * null if the row lacks the field
+     *     null if the row lacks the field
      */
     @Nullable Object decode(@Nullable Key key, @Nullable Value stored) {
       Value value = stored == null ? missing : stored;

@@ -26,13 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopyIndex {
   private static final int POSITION_BYTES_MAX = 256;
+
   /** The position of a row whose values can't be computed. Every {@code filter} includes it. */
   private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {-1});
 
   private final Index index;
   private final IndexValues encoding;
+
   /** The positions in the table of the columns that the index reads. */
   private final List<Integer> inputs;
+
   private final ColumnReader reader;
   private final long id;
 

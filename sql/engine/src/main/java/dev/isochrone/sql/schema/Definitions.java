@@ -48,12 +48,14 @@ record Definitions(SharedMap<Long, Decoded> byRank, Namespaces namespaces) {
   private static final Grouping<Integer, Decoded> BY_OID = by(object -> List.of(object.oid()));
   private static final Grouping<Integer, Decoded> BY_FIRST_OID =
       by(object -> List.of(firstOid(object.spec())));
+
   /**
    * Leaves out the objects without an id, and the copies that a restore has made under another
    * name, which have the id of their original.
    */
   private static final Grouping<Long, Decoded> BY_ID =
       by(object -> (object.id() == 0 || object.isCopy()) ? List.of() : List.of(object.id()));
+
   private static final Grouping<TableName, Decoded> BY_STORED_NAME =
       by(object -> List.of(object.spec().name()));
   private static final Grouping<String, Decoded> BY_NAMESPACE =

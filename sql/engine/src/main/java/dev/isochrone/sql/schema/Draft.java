@@ -46,15 +46,21 @@ public final class Draft {
       new Grouping<>(TableSpec::id, spec -> List.of(spec.name()));
 
   private final Schema basis;
+
   /** The tables of the basis, by id. */
   private final SharedMap<Integer, TableSpec> original;
+
   /** The tables with the changes so far, by id. */
   private SharedMap<Integer, TableSpec> specs;
+
   /** The ids of the tables that this draft creates, changes or drops. */
   private final Set<Integer> touched = new TreeSet<>();
+
   private final Set<Integer> created = new HashSet<>();
+
   /** Gives ids to new tables. If it is empty, they count up from {@code lastId}. */
   private final Optional<ToIntFunction<TableName>> ids;
+
   private int lastId;
   private Schema schema;
   private boolean isSchemaOutdated;
@@ -190,7 +196,7 @@ public final class Draft {
    * Adds copies of objects, which refer to each other as the originals do.
    *
    * @param salt random. Definitions refer to objects by random numbers, which are not the ids of
-   * their tables. A copy's number is that of its original, mixed with this salt
+   *     their tables. A copy's number is that of its original, mixed with this salt
    */
   public void copy(List<SqlObject> originals, UnaryOperator<TableName> names, long salt) {
     for (SqlObject original : originals) {

@@ -64,8 +64,10 @@ import org.jspecify.annotations.Nullable;
 public final class EntryCodec {
   public static final int BUCKETS = 16;
   public static final String DOMAIN_COLUMN = "sql_domain";
+
   /** The last three components of each key: bucket, values and row. */
   private static final int OWN_KEY_COLUMNS = 3;
+
   private static final int REPAIR_MARK_BUCKET = -1;
   public static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";
@@ -99,8 +101,10 @@ public final class EntryCodec {
   private final Space space;
   private final IndexValues encoding;
   private final boolean isUnique;
+
   /** Whether nulls count as equal for uniqueness, as with {@code NULLS NOT DISTINCT}. */
   private final boolean areNullsEqual;
+
   /** Whether rows whose first value is null have entries; false in the first format. */
   private final boolean hasLeadingNulls;
 
@@ -109,6 +113,7 @@ public final class EntryCodec {
 
   /** The position in the index of the key whose value chooses the bucket. */
   private final int hashed;
+
   /** The residency domain with which all keys begin, if the index has one home in each domain. */
   private final Optional<KeyPart> domain;
 

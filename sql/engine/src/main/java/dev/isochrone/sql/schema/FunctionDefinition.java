@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * @param result a bare {@code record} if its output parameters form a row
  * @param isSql whether the source is SQL; otherwise it is PL/pgSQL
  * @param traits the attributes that were given, such as {@code STABLE}. Any other has PostgreSQL's
- * default, its <b>initial</b> value: {@code VOLATILE}, {@code CALLED ON NULL INPUT}, {@code
- * SECURITY INVOKER} and so on
+ *     default, its <b>initial</b> value: {@code VOLATILE}, {@code CALLED ON NULL INPUT}, {@code
+ *     SECURITY INVOKER} and so on
  * @param settings the values of its {@code SET} clauses
  */
 public record FunctionDefinition(
@@ -72,7 +72,7 @@ public record FunctionDefinition(
    * The result type of a call.
    *
    * @param types maps each declared type to its type in that call, for example {@code anyelement}
-   * to {@code text}
+   *     to {@code text}
    */
   public Type result(UnaryOperator<Type> types) {
     List<Type.Field> fields = new ArrayList<>();

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * An index of a table, as readers and writers use it. Equal only to itself. It is stored in one of
  * three ways:
+ *
  * <ul>
- * <li>It is the <b>stored key</b> of the table, the key under which the rows themselves are stored,
- * and needs nothing else ({@code isKey}).
- * <li>It has a hidden table of <b>entries</b>, which writers maintain ({@link #hasEntries}).
- * <li>In a multi-master table, each replica derives it from its own rows ({@link CopyIndex}).
+ *   <li>It is the <b>stored key</b> of the table, the key under which the rows themselves are
+ *       stored, and needs nothing else ({@code isKey}).
+ *   <li>It has a hidden table of <b>entries</b>, which writers maintain ({@link #hasEntries}).
+ *   <li>In a multi-master table, each replica derives it from its own rows ({@link CopyIndex}).
  * </ul>
  *
  * <p>With a locality, the stored key of a row begins with its home, and the row's entries are in

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param parentColumn the number of the column whose foreign key gives a row its home; 0 for none
  * @param homes ascending
  * @param anchor the home that regions without a home of their own use. It is also the arbiter of
- * all unique values that are neither integers nor UUIDs
+ *     all unique values that are neither integers nor UUIDs
  * @param trustsUuids whether two homes never get the same UUID, so that it needs no claim
  * @param tiedAt when the foreign key of the parent column became valid again; MIN if it always was.
- * Since then, the rows are in the homes of their parents
+ *     Since then, the rows are in the homes of their parents
  */
 public record Locality(
     boolean isGlobal,

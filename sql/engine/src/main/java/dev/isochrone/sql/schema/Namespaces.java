@@ -20,6 +20,7 @@ final class Namespaces {
 
   // By the prefixes of databases.
   private final Map<String, Database> databases = new TreeMap<>();
+
   /** The schemas by their database's prefix, and then by their SQL names. */
   private final Map<String, Map<String, Namespace>> byName = new HashMap<>();
 
@@ -29,7 +30,7 @@ final class Namespaces {
    * Gives each namespace its SQL name.
    *
    * @param founders the first object of each namespace. If two namespaces want the same name, the
-   * one with the earlier founder gets it
+   *     one with the earlier founder gets it
    */
   Namespaces(List<SqlObject> founders, List<SqlObject> databaseObjects) {
     for (Database database : Lists.transform(databaseObjects, Database::of)) {

@@ -25,21 +25,21 @@ import java.util.stream.Stream;
  * its bytes.
  *
  * @param id a random number by which other definitions refer to this one. Unlike the table's id and
- * name, it survives loads, restores and renames. It is 0 if no definition is stored
+ *     name, it survives loads, restores and renames. It is 0 if no definition is stored
  * @param storedName the name of the table for which the definition was written. It differs from the
- * table's present name if a restore has stored a copy under another name
+ *     table's present name if a restore has stored a copy under another name
  * @param name the SQL name, without its schema
  * @param comments by a number that is called their subject here: 0 for the object, a column's
- * number, or the negated number of a {@link Part}, such as an index, constraint or trigger.
- * Subjects from 65,536 on store other remarks in the same way
+ *     number, or the negated number of a {@link Part}, such as an index, constraint or trigger.
+ *     Subjects from 65,536 on store other remarks in the same way
  * @param namedIds for each name in the texts of the body, the id of the object that it means; see
- * {@link Dependencies}. Definitions of 0.3.0 have none
+ *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys and restrictive policies that the drops of other objects have
- * removed, for an undrop
+ *     removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
  * @param collation the default of a database, or that under which a table was made; empty for C. It
- * is marked as the default (its derivation is {@code DEFAULT}), unless a restore or an undrop has
- * brought the table into a database with another default
+ *     is marked as the default (its derivation is {@code DEFAULT}), unless a restore or an undrop
+ *     has brought the table into a database with another default
  * @param protection the object's owner and privileges
  */
 public record ObjectDefinition(

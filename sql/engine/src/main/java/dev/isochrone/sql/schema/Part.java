@@ -56,8 +56,8 @@ public sealed interface Part {
    *
    * @param command the kind of statement to which it applies; empty for all kinds
    * @param sources empty unless its expressions have subqueries. It then names the policy's own
-   * table and the relations that the subqueries read, as constants of {@code regclass}. A rename
-   * then changes only these constants, and the expressions stay as they were written
+   *     table and the relations that the subqueries read, as constants of {@code regclass}. A
+   *     rename then changes only these constants, and the expressions stay as they were written
    */
   record Policy(
       int number,
@@ -139,12 +139,12 @@ public sealed interface Part {
    * An index, or the constraint that it enforces.
    *
    * @param orders for each key, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
-   * FIRST
+   *     FIRST
    * @param entries the id of the hidden table that stores its entries; 0 if the index is the key by
-   * which the table's rows are stored. An index of a multi-master table, a {@link CopyIndex}, has
-   * no hidden table, and a random number here
+   *     which the table's rows are stored. An index of a multi-master table, a {@link CopyIndex},
+   *     has no hidden table, and a random number here
    * @param storedShape how entries are made from rows. It is empty for the stored key, and for an
-   * index whose entries have the first, oldest format. Both ignore {@code orders}
+   *     index whose entries have the first, oldest format. Both ignore {@code orders}
    */
   record Indexed(
       int number,

@@ -11,11 +11,11 @@ import java.util.Set;
  * A role. Its password is not here, but with the users of the cluster.
  *
  * @param isDeclared whether {@code CREATE ROLE} has made it. Otherwise the cluster knows a caller
- * of this name, and SQL only stores further properties for it
+ *     of this name, and SQL only stores further properties for it
  * @param memberships the roles of which it is a member, each with whether it has the admin option
  * @param settings those with which its sessions begin, and its limits
  * @param createdAt with the name, it identifies the role. MIN if {@code CREATE ROLE} has not noted
- * it
+ *     it
  */
 public record RoleDefinition(
     boolean isDeclared,

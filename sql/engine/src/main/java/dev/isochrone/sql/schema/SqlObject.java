@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param schema the SQL name of its namespace
  * @param oid derived from the table's first id, which stays when a load replaces the table. So
- * loads and renames keep the OID
+ *     loads and renames keep the OID
  */
 public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition definition) {
   /** PostgreSQL's lowest OID for objects of users. */

@@ -152,8 +152,8 @@ public final class StoredValues {
       return timestamp(at.micros(), type.is(Types.TIMESTAMPTZ));
     } else if (value instanceof Value.Listing list) {
       return list(type, list.values());
-    // The row has only a reference to a large value, whose bytes are in further rows. The caller
-    // must read those first.
+      // The row has only a reference to a large value, whose bytes are in further rows. The caller
+      // must read those first.
     } else if (Chunks.isReference(value)) {
       throw new LargeValueException();
     }

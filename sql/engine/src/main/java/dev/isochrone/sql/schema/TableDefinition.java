@@ -17,12 +17,12 @@ import java.util.stream.IntStream;
  * @param columns without the dropped ones
  * @param lastNumber the greatest number that a column ever had
  * @param knownFields how many of the columns that were declared outside SQL for the stored table
- * this definition accounts for. Any that were declared later are appended as further columns when
- * the table is read
+ *     this definition accounts for. Any that were declared later are appended as further columns
+ *     when the table is read
  * @param parts the indexes, constraints, triggers, policies and clauses of {@code PARTITION BY}
  * @param revision a counter whose only purpose is to make the definition differ. DDL raises it to
- * stop running writers of this table that don't know of a change elsewhere, such as a new foreign
- * key to it
+ *     stop running writers of this table that don't know of a change elsewhere, such as a new
+ *     foreign key to it
  */
 public record TableDefinition(
     List<SqlColumn> columns,

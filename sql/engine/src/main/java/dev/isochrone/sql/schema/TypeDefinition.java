@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * A composite type or a domain of SQL ({@code CREATE DOMAIN}).
  *
  * @param shape the attributes, stored like the columns of a table. A domain has one column, and its
- * {@code CHECK} constraints are the shape's {@code parts}
+ *     {@code CHECK} constraints are the shape's {@code parts}
  */
 public record TypeDefinition(boolean isDomain, TableDefinition shape)
     implements ObjectDefinition.Body {

@@ -9,8 +9,8 @@ import java.util.Optional;
  * A view of SQL.
  *
  * @param widths for the OID of each user's table or view that it reads, the number of columns when
- * the view was created. The view does not see columns that are added later, so its {@code *} keeps
- * its meaning
+ *     the view was created. The view does not see columns that are added later, so its {@code *}
+ *     keeps its meaning
  */
 public record View(
     SqlObject object, ObjectDefinition.Query definition, Map<Integer, Integer> widths)

@@ -21,11 +21,11 @@ import java.util.function.Predicate;
  * @param prepared the planned statement. It never runs itself; each use gets a copy
  * @param literals those of the text that was planned
  * @param replaced the numbers of the literals that are its parameters. Other texts must have the
- * same values in the remaining places
+ *     same values in the remaining places
  * @param assumptions tests that the parameters must pass for the plan to be good, for example that
- * a value is about as common as the planned one; see {@link Template#assume}
+ *     a value is about as common as the planned one; see {@link Template#assume}
  * @param checks the checks of privileges that planning has made. Each user of the plan must repeat
- * them
+ *     them
  * @param expiry when the plan is too old, because the samples of rows that guided it are outdated
  */
 record CachedPlan(

@@ -50,6 +50,7 @@ final class CopyIn {
   private List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
   private long rows;
+
   /**
    * The rows that a {@code BEFORE} trigger has rejected. They count only for the line numbers in
    * errors.

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class DomainRun {
   private final SessionContext context;
   private @Nullable SqlTransaction transaction;
+
   /**
    * The last task of the kind {@code SESSION}. Its arguments are the user, the start of the
    * transaction, and the start of the statement.

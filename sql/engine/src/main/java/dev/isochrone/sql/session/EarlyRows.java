@@ -30,10 +30,10 @@ final class EarlyRows {
    *
    * @param rowsMax how many rows the client has asked for
    * @param isLocking whether the query locks rows. Then this computes all that were asked for, and
-   * no more
+   *     no more
    * @param pin tries to fix the snapshot, so that the rest of the query can read in its homes
-   * without having to run again. Until that succeeds, a query without locks computes further rows,
-   * and spills them
+   *     without having to run again. Until that succeeds, a query without locks computes further
+   *     rows, and spills them
    */
   static Result of(
       Result result,

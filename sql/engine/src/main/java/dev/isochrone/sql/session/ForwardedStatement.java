@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parameterOids the types of the parameters
  * @param resultOids the types of the result's columns at the gateway. The statement is handed back
- * if they differ at the other node
+ *     if they differ at the other node
  * @param rowsMax the most rows to return
  * @param ids values that the gateway has drawn for it, by the OIDs of their sequences
  */

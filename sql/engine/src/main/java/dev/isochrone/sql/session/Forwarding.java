@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * commits it. The statement must be the only one of its transaction. There are two cases:
  *
  * <ul>
- * <li>All rows of the statement have their home in one other region. Forwarding then takes one
- * round trip, instead of one for each index, lock and step of the commit.
- * <li>A short query of this region goes to the node that leads the region's partitions.
+ *   <li>All rows of the statement have their home in one other region. Forwarding then takes one
+ *       round trip, instead of one for each index, lock and step of the commit.
+ *   <li>A short query of this region goes to the node that leads the region's partitions.
  * </ul>
  *
  * <p>The other node may <b>hand the statement back</b> without effect, for example because the
@@ -84,12 +84,13 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
    * Offers a short query to the node that leads this region's partitions. Runs the query here if it
    * does not qualify, or if that node does not answer it. A query qualifies if it is faster at that
    * node, its text is portable, and:
+   *
    * <ul>
-   * <li>its plan's {@code travel}, which all sessions share, finds the attempt worthwhile: the
-   * query looks up rows with several requests, has no side effects, and was not handed back in the
-   * last 10 seconds;
-   * <li>it reads strongly. Neither the transaction ({@code readsPresent}) nor the option {@code
-   * consistency} of its tables ({@code tableLevel}) chooses a weaker read.
+   *   <li>its plan's {@code travel}, which all sessions share, finds the attempt worthwhile: the
+   *       query looks up rows with several requests, has no side effects, and was not handed back
+   *       in the last 10 seconds;
+   *   <li>it reads strongly. Neither the transaction ({@code readsPresent}) nor the option {@code
+   *       consistency} of its tables ({@code tableLevel}) chooses a weaker read.
    * </ul>
    */
   private Output runInRegion(

@@ -49,6 +49,7 @@ final class LinesAhead {
   private Chunk present;
   private Chunk coming;
   private boolean hasEnded;
+
   /** An error in reading the data. It is thrown after all lines before it were returned. */
   private @Nullable SqlException failure;
 

@@ -53,6 +53,7 @@ final class NestedStatements implements Host {
    * PLAN_CHARACTERS_MIN}.
    */
   private static final int CACHED_CHARACTERS_MAX = 256 << 10;
+
   private static final int PLAN_CHARACTERS_MIN = 512;
 
   /**

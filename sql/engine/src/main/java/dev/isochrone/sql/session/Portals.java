@@ -23,8 +23,8 @@ final class Portals {
    * An open portal.
    *
    * @param mark the transaction's {@link TransactionBlocks#mark} when the portal was opened, a
-   * counter that rises with each transaction and savepoint. It tells which rollbacks close the
-   * portal
+   *     counter that rises with each transaction and savepoint. It tells which rollbacks close the
+   *     portal
    * @param isHeld whether it outlives a commit
    * @param bytes the size of its name, text and parameters
    */

@@ -31,9 +31,9 @@ public final class Prepared {
    * What planning a statement yields.
    *
    * @param command the executable plan of a query, write or call, also within {@code DECLARE} or
-   * {@code COPY}
+   *     {@code COPY}
    * @param expiry when the table samples that the planner has used expire; empty if it has used
-   * none
+   *     none
    * @param travel whether to run it at the region's leader. All sessions with this plan share it
    */
   record Plan(

@@ -65,6 +65,7 @@ public final class Session implements AutoCloseable {
   private final PreparedStatements statements;
   private final SharedPlans plans;
   private final Runner runner;
+
   /** Counts which queries and writes have needed no other region. */
   private final LocalStatements localStatements;
 
@@ -72,6 +73,7 @@ public final class Session implements AutoCloseable {
   private boolean isRepeatable;
 
   private Repeats repeats;
+
   /**
    * The state of the session's locks at the start of the request. A repetition of the request
    * returns to it.
@@ -553,11 +555,11 @@ public final class Session implements AutoCloseable {
    * returns false. All of this must hold:
    *
    * <ul>
-   * <li>Another run may succeed after this error, and the request has runs left.
-   * <li>The request began outside a transaction, and a rollback undoes all that it has done.
-   * <li>No other node has run and committed a statement of it.
-   * <li>It has released no lock of the session, which another session may have by now. This test
-   * comes last, because it also gives back the session's locks that the request has taken.
+   *   <li>Another run may succeed after this error, and the request has runs left.
+   *   <li>The request began outside a transaction, and a rollback undoes all that it has done.
+   *   <li>No other node has run and committed a statement of it.
+   *   <li>It has released no lock of the session, which another session may have by now. This test
+   *       comes last, because it also gives back the session's locks that the request has taken.
    * </ul>
    */
   public boolean prepareRepeat(SqlException error) {

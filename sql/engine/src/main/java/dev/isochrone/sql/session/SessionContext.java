@@ -77,9 +77,12 @@ class SessionContext implements Context {
   private final SessionActivity activity;
   private final Supplier<SqlTransaction> transaction;
   private final BiConsumer<SqlException, Boolean> notices;
+
   /** The result of {@code currval}, by the OIDs of sequences. */
   private final Map<Integer, Long> currentValues = new HashMap<>();
+
   private final Multiset<Integer> sequenceUses = HashMultiset.create();
+
   /** The cancel or termination that the next check throws; null if there is none. */
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
 
@@ -88,17 +91,21 @@ class SessionContext implements Context {
   private final Workspace workspace;
   private final Authority authority;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
+
   /**
    * Sequence values that were drawn ahead for a forwarded statement, by the OIDs of their
    * sequences.
    */
   private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
+
   private final Set<Command> nestedCommands = Sets.newIdentityHashSet();
+
   /**
    * Is told when a search for the statement's rows points to another region; see {@code
    * Forwarding}.
    */
   private Consumer<Region> homeListener = home -> {};
+
   private boolean hasRunElsewhere;
   private boolean isAlone;
   private Memory memory;
@@ -116,8 +123,10 @@ class SessionContext implements Context {
   private long clockUses;
   private Instant statementStart;
   private Instant transactionStart;
+
   /** When the running statement times out, by the ticker; empty if it has no timeout. */
   private OptionalLong deadlineNanos = OptionalLong.empty();
+
   private OptionalLong failedCommitNanos = OptionalLong.empty();
 
   /**

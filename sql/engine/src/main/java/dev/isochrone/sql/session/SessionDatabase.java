@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionDatabase {
   private final String name;
   private final Database database;
+
   /** The last schema in which the name still meant this database. */
   private @Nullable Schema checked;
 

@@ -36,6 +36,7 @@ final class SettingValues {
   private static final Pattern INTERVAL = Pattern.compile("(?i)interval\\s*'([^']*)'");
   private static final Pattern DURATION =
       Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
+
   /** The next name of a comma-separated list: in double quotes (group 1), or bare (group 2). */
   private static final Pattern LISTED_NAME =
       Pattern.compile(

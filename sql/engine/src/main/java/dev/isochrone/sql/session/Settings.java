@@ -81,12 +81,15 @@ final class Settings {
       SqlTransaction.Reach reach) {}
 
   private final String user;
+
   /**
    * The values to which {@code RESET} returns: those of the connection, its role and its database.
    */
   private final Map<String, String> initial = new HashMap<>();
+
   /** The values that {@code report} has last sent to the client. */
   private final Map<String, String> reported = new HashMap<>();
+
   /** The names that can't change any more in this transaction; see {@code freeze}. */
   private final List<Set<String>> frozen = new ArrayList<>();
 
@@ -101,20 +104,26 @@ final class Settings {
 
   /** See {@code checkRolesBy}. */
   private BiPredicate<String, String> roleCheck = (name, value) -> false;
+
   /** Reserves more bytes in the session's memory budget, or throws. */
   private LongConsumer keep = bytes -> {};
+
   private long bytes;
   private long customBytes;
   private Snapshot now;
+
   /** The settings at the start of the transaction, which a rollback restores. */
   private Snapshot atBegin;
+
   /** Whether a value may have changed since the last {@code report} to the client. */
   private boolean hasChanged = true;
+
   /**
    * Whether {@code now} was replaced in this transaction, so that a commit must drop its local
    * values.
    */
   private boolean hasUncommitted;
+
   private boolean areWritesForbidden;
 
   /**

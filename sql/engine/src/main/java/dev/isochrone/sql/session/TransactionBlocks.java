@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBlocks {
   /** A time of the hybrid clock as text: milliseconds, a dot, and the logical counter. */
   private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
+
   private static final int SAVEPOINT_BYTES = 512;
   private static final Set<String> STORE_SETTINGS =
       Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
@@ -92,8 +93,10 @@ final class TransactionBlocks {
   private final Map<String, Long> definitions = new TreeMap<>();
 
   private State state = State.IDLE;
+
   /** Null until a statement of the transaction uses it. */
   private @Nullable SqlTransaction store;
+
   /** Present if the transaction reads the past, with {@code AS OF SYSTEM TIME}. */
   private Optional<ReadLevel> asOf = Optional.empty();
 
@@ -109,15 +112,19 @@ final class TransactionBlocks {
 
   /** The {@code mark} with which the transaction began. */
   private long beginMark;
+
   private boolean hasStatements;
 
   // The remaining fields describe the running statement.
   private boolean isAlone;
   private boolean isWrite;
+
   /** Whether it only gets rows by their keys, once. */
   private boolean isOneRead;
+
   /** The read level that {@code allowLevel} has taken from its tables. */
   private Optional<ReadLevel> tableLevel = Optional.empty();
+
   /** Set by {@code onQuery}, and cleared when the statement first calls {@code store}. */
   private boolean needsSnapshot;
 

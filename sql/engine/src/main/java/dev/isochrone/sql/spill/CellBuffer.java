@@ -16,6 +16,7 @@ import java.util.TreeSet;
 final class CellBuffer {
   private final NavigableSet<Cell> tree = new TreeSet<>();
   private SortBuffer unread = new SortBuffer();
+
   /** The sequence of each cell in {@code unread}, in the order of their arrival. */
   private long[] sequences = new long[1];
 

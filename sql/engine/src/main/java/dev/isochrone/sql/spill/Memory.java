@@ -44,6 +44,7 @@ public final class Memory {
 
   /** The key in {@code pages} under which {@code holdValues} counts. */
   private static final int NO_TABLE = -1;
+
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
@@ -65,6 +66,7 @@ public final class Memory {
 
   private long pageBytes;
   private final ObjLongConsumer<Integer> pageCounter = this::onPage;
+
   /** Whether pages count: from {@code countPages} until {@code release}. */
   private boolean isReading;
 

@@ -72,15 +72,19 @@ public final class PrivateRows {
 
   /** The sequence numbers that were rolled back. */
   private final RangeSet<Long> undone = TreeRangeSet.create();
+
   /**
    * The sequence number of the first write; {@code Scratch.NEWEST}, which is {@code
    * Long.MAX_VALUE}, if there is none.
    */
   private long firstWrite = Scratch.NEWEST;
+
   private long lastWrite;
   private long memoryBytes;
+
   /** The size after the last {@code compact}. */
   private long compactedBytes;
+
   private long readsSinceFlush;
   private int largestBlockBytes;
   private Bytes highestKey = Bytes.EMPTY;

@@ -32,8 +32,10 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
   private final NavigableMap<Long, Block> blocks = new TreeMap<>();
 
   private final List<@Nullable Object[]> tail = new ArrayList<>();
+
   /** The number of rows in the blocks. */
   private long spilled;
+
   private int tailBytesMax = TAIL_BYTES_MAX;
 
   /**

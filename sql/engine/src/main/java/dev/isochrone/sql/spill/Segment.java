@@ -46,6 +46,7 @@ final class Segment {
 
   /** The offset at which each block begins, and finally the segment's size. */
   private final List<Integer> offsets = new ArrayList<>(List.of(0));
+
   private @Nullable SoftReference<BloomFilter<byte[]>> filter;
   private @Nullable WeakReference<Block> lastRead;
 

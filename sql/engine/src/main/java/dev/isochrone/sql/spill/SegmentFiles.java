@@ -20,8 +20,10 @@ final class SegmentFiles {
   record Place(SpillFile file, long from) {}
 
   private final Supplier<SpillFile> files;
+
   /** Each open file, once for each of its segments that is not freed. */
   private final Multiset<SpillFile> uses = HashMultiset.create();
+
   private @Nullable SpillFile newest;
 
   SegmentFiles(Supplier<SpillFile> files) {

@@ -27,8 +27,10 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class SpillFile implements AutoCloseable {
   private static final int AES_BYTES = 16;
+
   /** Appended bytes are collected up to this size before they are written. */
   private static final int BUFFER_BYTES = 64 << 10;
+
   private static final int ENCRYPTED_BYTES = 32 << 10;
   private static final int PIECE_BYTES = 2 << 10;
 
@@ -39,6 +41,7 @@ public final class SpillFile implements AutoCloseable {
   private final Cipher encryption;
   private final Cipher decryption;
   private ByteWriter buffer = new ByteWriter();
+
   /**
    * The bytes of the file that are used, including those of failed writes. {@code buffer} follows
    * them.

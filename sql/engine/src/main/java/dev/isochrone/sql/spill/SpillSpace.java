@@ -36,7 +36,7 @@ public final class SpillSpace {
    * Creates a space for a node that refuses writes before its disk is full.
    *
    * @param roomBytes how much more the disk takes until the node refuses writes; negative beyond
-   * that point
+   *     that point
    */
   public SpillSpace(Path directory, LongSupplier freeBytes, LongSupplier roomBytes) {
     this.directory = directory;

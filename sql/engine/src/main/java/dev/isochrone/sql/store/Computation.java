@@ -11,7 +11,7 @@ import java.util.List;
  * a plan, such as a filter and a partial sum above a scan.
  *
  * @param ranges the rows to read. A range either lies within one partition key, or only selects
- * homes
+ *     homes
  * @param colocated the tables in which the fragment looks up rows with the same partition keys
  * @param rowsMax how many rows of its output the caller expects to need
  */

@@ -9,9 +9,9 @@ import java.util.Optional;
  * @param document empty if there is no such row
  * @param isNew whether the lock is new: the transaction did not hold it in that mode before
  * @param isSkipped whether the lock was not taken, because another transaction holds it, as with
- * {@code SKIP LOCKED}
+ *     {@code SKIP LOCKED}
  * @param mayHaveMoved whether an update may have given the row another key since the statement read
- * it. A missing or different row may then mean that the statement's row lives on under that key
+ *     it. A missing or different row may then mean that the statement's row lives on under that key
  */
 public record LockedRow(
     Optional<Document> document, boolean isNew, boolean isSkipped, boolean mayHaveMoved) {

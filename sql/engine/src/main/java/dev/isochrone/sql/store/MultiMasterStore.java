@@ -42,10 +42,10 @@ public interface MultiMasterStore {
    * if any part of the transaction may have taken effect.
    *
    * @param phases groups of batches, each of which begins when the one before it is written. The
-   * engine puts deletions last, so that a row whose key changes is never lost
+   *     engine puts deletions last, so that a row whose key changes is never lost
    * @param hasCommitted whether the transaction has changed other tables already
    * @param isOnlyBatch whether one batch is the whole commit. If not, it skips the updates of rows
-   * that were deleted meanwhile, as if the deletions had come later
+   *     that were deleted meanwhile, as if the deletions had come later
    */
   void send(List<Iterator<Batch>> phases, boolean hasCommitted, boolean isOnlyBatch);
 }

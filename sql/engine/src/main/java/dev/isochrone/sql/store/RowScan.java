@@ -18,9 +18,9 @@ import java.util.Optional;
  * @param ranges disjoint. Without an order, a range is cheap only within a partition key
  * @param order if it is empty, the rows have no useful order
  * @param filter selects rows by an index of a multi-master table. Such an index has no table of
- * entries to scan, because each replica derives it from its own rows
+ *     entries to scan, because each replica derives it from its own rows
  * @param isToEnd whether the caller takes all rows. The store then reads ahead, in all homes at
- * once
+ *     once
  */
 public record RowScan(
     List<ScanRange> ranges, Optional<Order> order, Optional<IndexFilter> filter, boolean isToEnd) {
@@ -31,7 +31,7 @@ public record RowScan(
    * the rows that its caller takes.
    *
    * @param skipped the number of leading key components that the order ignores, such as an index's
-   * bucket. The prefix of each range must contain these components
+   *     bucket. The prefix of each range must contain these components
    * @param rowsExpected how many rows the caller probably takes; it may take more
    */
   public record Order(int skipped, ScanDirection direction, int rowsExpected) {

@@ -29,7 +29,7 @@ public interface Snapshot {
    * read, which uses the region's copies, also names its indexes, without ranges.
    *
    * @param isSuitable tests the chosen moment, and may read at it. If it returns false, a weak read
-   * gives the moment up
+   *     gives the moment up
    * @return the result of {@code isSuitable}
    */
   boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable);

@@ -58,7 +58,7 @@ public interface StagedCommit {
    *
    * @param holder the encoded id of the transaction
    * @param locks the locked keys by table. A lock without a key can't be stored, so its table is
-   * closed instead
+   *     closed instead
    */
   void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks);
 
@@ -103,9 +103,9 @@ public interface StagedCommit {
    * {@link Store#tables} shows the change.
    *
    * @param change its tables may exchange their names. Created ones keep their first ids, the ids
-   * that stay when a load or rewrite replaces a table
+   *     that stay when a load or rewrite replaces a table
    * @return false if the tables have changed since the state on which the change is based; the
-   * caller may try again with a newer one
+   *     caller may try again with a newer one
    */
   boolean commit(TableChange change);
 

@@ -58,7 +58,7 @@ public interface StoreTable extends TableRows {
    * arrived.
    *
    * @param hasOrphans the commit calls it if it can't rule out a further child. It searches again
-   * with the given guard, and returns whether it has found one
+   *     with the given guard, and returns whether it has found one
    */
   Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans);
 

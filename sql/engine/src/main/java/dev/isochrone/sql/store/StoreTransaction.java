@@ -32,13 +32,13 @@ public interface StoreTransaction {
    * How a transaction runs.
    *
    * @param isReadCommitted whether each statement has a snapshot of its own. Otherwise the commit
-   * validates all reads: it fails if their rows have changed
+   *     validates all reads: it fails if their rows have changed
    * @param level the read level; unless it is strong, the transaction can't write
    * @param isSingleStatement whether it ends after one statement, so it may use tables that are not
-   * transactional
+   *     transactional
    * @param isOneRead whether it only gets rows once, so it needs no snapshot
    * @param isDump whether it is a read-only transaction of {@code pg_dump}, and so may read tables
-   * that are not transactional outside its snapshot
+   *     that are not transactional outside its snapshot
    */
   record Options(
       boolean isReadCommitted,

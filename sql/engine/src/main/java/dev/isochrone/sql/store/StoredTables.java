@@ -11,9 +11,9 @@ import java.util.List;
  * the hidden tables of loads.
  *
  * @param version grows with each change. It is -1 for tables that include a session's temporary
- * tables or uncommitted DDL
+ *     tables or uncommitted DDL
  * @param all should be the values of a {@link SharedMap}, whose versions share their unchanged
- * parts. With any other list, each change costs a pass over all tables
+ *     parts. With any other list, each change costs a pass over all tables
  * @param border tells which rows belong to this node's residency domain
  */
 public record StoredTables(long version, List<TableSpec> all, Border border) {

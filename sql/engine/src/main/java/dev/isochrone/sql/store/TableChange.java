@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param basis the tables from which the change was computed
  * @param created new tables, whose ids are ignored
  * @param changed new forms of existing tables, matched by id. They can have another name, further
- * declared columns, and other attributes. A {@linkplain Store#keptTables kept} table among them is
- * undropped
+ *     declared columns, and other attributes. A {@linkplain Store#keptTables kept} table among them
+ *     is undropped
  */
 public record TableChange(
     StoredTables basis, List<TableSpec> created, List<TableSpec> changed, List<TableSpec> dropped) {

@@ -27,7 +27,7 @@ public interface TableRows {
    * Locks rows, and returns them in the order of the keys. It may use a stronger mode.
    *
    * @param onLocked whether to wait for a row that another transaction holds. Without a wait, the
-   * row is returned as skipped
+   *     row is returned as skipped
    */
   List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked);
 

@@ -50,11 +50,13 @@ public final class ChunkReader {
 
   private final SqlTransaction transaction;
   private final TableSpec table;
+
   /**
    * How the rows were read: for example plainly, with a lock ({@code LOCK}), or only to check that
    * they exist ({@code PRESENCE}).
    */
   private final Guard guard;
+
   private final Function<List<Key>, List<Optional<Document>>> source;
 
   /**

@@ -8,9 +8,9 @@ import dev.isochrone.sql.schema.Table;
  * Names a constraint in every version of the schema.
  *
  * @param table the random id in the table's definition. Unlike the id of the stored table, it
- * survives loads, restores and renames
+ *     survives loads, restores and renames
  * @param number the constraint's number among the parts of that definition, such as indexes,
- * constraints and triggers
+ *     constraints and triggers
  */
 public record ConstraintId(long table, int number) {
   public static ConstraintId of(Table table, Part part) {

@@ -10,6 +10,7 @@ public final class ConstraintModes {
 
   /** Whether {@code SET CONSTRAINTS ALL} has deferred the constraints; empty if it has not run. */
   private final Optional<Boolean> ofAll;
+
   private final Map<ConstraintId, Boolean> ofNamed;
 
   private ConstraintModes(Optional<Boolean> ofAll, Map<ConstraintId, Boolean> ofNamed) {

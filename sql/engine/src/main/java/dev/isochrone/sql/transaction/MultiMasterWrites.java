@@ -47,7 +47,7 @@ final class MultiMasterWrites {
    * because only its commit can fail without any effect.
    *
    * @param allowsParts whether the commit may consist of several writes that are not atomic
-   * together
+   *     together
    */
   void commitAfter(boolean allowsParts, Runnable commitRest) {
     Map<Table, UnsentRows> written = tables.isEmpty() ? Map.of() : findWritten();
@@ -101,7 +101,7 @@ final class MultiMasterWrites {
           TableSpec spec = now.schema().stored().byId().get(id);
           if (spec != null) {
             written.put(now.schema().table(spec.name()).orElseThrow(), rows);
-          // The basis is the committed schema, without this transaction's own DDL.
+            // The basis is the committed schema, without this transaction's own DDL.
           } else if (!now.basis().stored().byId().containsKey(id)) {
             throw SqlState.SERIALIZATION_FAILURE.error(
                 "a table that the transaction has written was dropped meanwhile");

@@ -111,7 +111,7 @@ public final class RunningStatement {
    * all. Call it before the first read. Tables whose rows are all in the workspace are left out.
    *
    * @param isSuitable tests the chosen moment; its result is returned. See {@link
-   * Snapshot#announce}
+   *     Snapshot#announce}
    */
   public boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable) {
     Map<TableSpec, List<ScanRange>> inStore = new LinkedHashMap<>();

@@ -48,13 +48,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction of SQL. It has three parts, which commit and roll back together:
+ *
  * <ul>
- * <li>A {@code StoreTransaction} locks and writes single rows. It has limits on rows and bytes, and
- * knows only committed definitions.
- * <li>A {@link Workspace} keeps what the store can't take: DDL, temporary tables, and the rows of
- * large transactions. There, a table's writes are in an <b>overlay</b>, which reads lay over the
- * stored rows.
- * <li>{@link PendingChecks} has the constraints that are still to be checked.
+ *   <li>A {@code StoreTransaction} locks and writes single rows. It has limits on rows and bytes,
+ *       and knows only committed definitions.
+ *   <li>A {@link Workspace} keeps what the store can't take: DDL, temporary tables, and the rows of
+ *       large transactions. There, a table's writes are in an <b>overlay</b>, which reads lay over
+ *       the stored rows.
+ *   <li>{@link PendingChecks} has the constraints that are still to be checked.
  * </ul>
  *
  * <p>Statements reach rows through {@code table}. Before the store's limits are reached, {@code
@@ -75,7 +76,7 @@ public final class SqlTransaction implements AutoCloseable {
    * @param pushesDown whether parts of plans may run at the partitions
    * @param isLocal whether a request to another region is an error
    * @param allowsPartialCommit whether a commit with multi-master writes may have several parts,
-   * which are not atomic together
+   *     which are not atomic together
    * @param styles how dates and bytes are written as text
    */
   public record Reach(

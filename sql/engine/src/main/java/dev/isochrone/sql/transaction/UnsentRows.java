@@ -104,7 +104,7 @@ final class UnsentRows {
    * because the commit sends the difference between the new row and the row that the statement saw.
    *
    * @param statementMark the number of the last write to private rows before this statement. A row
-   * that has entered {@code read} since then is not read again
+   *     that has entered {@code read} since then is not read again
    */
   List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys, long statementMark) {
     return overlay()

@@ -58,10 +58,10 @@ import org.jspecify.annotations.Nullable;
  * request to the {@link #rows} of the table's present kind:
  *
  * <ul>
- * <li>An ordinary table uses the store's transaction.
- * <li>A closed, new or temporary table keeps its writes in an overlay, and needs no row locks.
- * <li>A patched table, in a transaction with stored locks, also has an overlay, but stays open.
- * <li>A multi-master table keeps its writes in {@code UnsentRows}.
+ *   <li>An ordinary table uses the store's transaction.
+ *   <li>A closed, new or temporary table keeps its writes in an overlay, and needs no row locks.
+ *   <li>A patched table, in a transaction with stored locks, also has an overlay, but stays open.
+ *   <li>A multi-master table keeps its writes in {@code UnsentRows}.
  * </ul>
  *
  * <p>The kind is chosen for each request, so a caller may keep this object while the kind changes.

@@ -72,11 +72,13 @@ public final class Incremental {
 
   /** Refuses to tell the time, because a row must give the same share whenever it is computed. */
   private final Context context;
+
   /**
    * Like {@code context}, but gives the transaction's start. A scan that runs at the partitions
    * takes that time along.
    */
   private final Context withClock;
+
   private final Node query;
   private final TableScan scan;
   private final Optional<Aggregate> grouping;
@@ -88,6 +90,7 @@ public final class Incremental {
 
   /** The optimized plan of {@code shares}, for reading the whole source. */
   private final Node planned;
+
   private final int slotCount;
 
   /** Binds the query, and refuses one that can't be maintained. */

@@ -25,11 +25,11 @@ import java.util.UUID;
  *
  * @param moment the rows are the query's result as of this time
  * @param token where to continue in the feed of the source table; empty until the first step after
- * a refresh
+ *     a refresh
  * @param sourceId the id of a continuous view's source table. A load changes that id, and the view
- * then needs a refresh
+ *     then needs a refresh
  * @param lineage the {@link Store#lineage}, which differs between clusters and changes with each
- * failover, since a failover may take back rows. If it changes, the view needs a refresh, too
+ *     failover, since a failover may take back rows. If it changes, the view needs a refresh, too
  */
 public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lineage) {
   /**

@@ -81,10 +81,12 @@ public final class Refresh {
   /**
    * Throws unless the current role owns the view, or has the grant to write it. There are three
    * cases:
+   *
    * <ul>
-   * <li>An owner may have no grant, so {@code vouchFor} tells the store to accept its writes.
-   * <li>A role that has only the grant needs nothing here, because the store checks grants itself.
-   * <li>For a role with neither, {@code requireOwner} throws.
+   *   <li>An owner may have no grant, so {@code vouchFor} tells the store to accept its writes.
+   *   <li>A role that has only the grant needs nothing here, because the store checks grants
+   *       itself.
+   *   <li>For a role with neither, {@code requireOwner} throws.
    * </ul>
    */
   public static void authorize(Context context, Table view) {

@@ -22,7 +22,7 @@ final class ViewContext extends StoredContext {
    * Creates the context.
    *
    * @param hasClock whether it gives the transaction's start instead of refusing. A scan that runs
-   * at the partitions needs that, because its fragment takes the start along
+   *     at the partitions needs that, because its fragment takes the start along
    */
   ViewContext(Context session, Materialization view, boolean hasClock) {
     super(session, session.schema(), session.searchPath(), Optional.of(view.query().object()));

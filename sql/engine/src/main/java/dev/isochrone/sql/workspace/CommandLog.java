@@ -11,8 +11,10 @@ import java.util.List;
  */
 public final class CommandLog {
   private final Store store;
+
   /** The texts of the statements whose outcome is not recorded yet, in their order. */
   private final List<String> open = new ArrayList<>();
+
   private long bytes;
 
   CommandLog(Store store) {

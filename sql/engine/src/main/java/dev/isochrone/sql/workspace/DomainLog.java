@@ -48,6 +48,7 @@ public final class DomainLog {
   // The tables that statements have written or scanned outside of tasks. No other domain repeats
   // that work.
   private final Set<Integer> writtenIds = new HashSet<>();
+
   /**
    * For each divided table that a statement has scanned, a task that requires it to be empty in the
    * other domains; see {@code toWork}.

@@ -88,7 +88,7 @@ public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> u
    * The writes that a commit must upload.
    *
    * @param earlier the writes that the store's transaction got before the table had this overlay.
-   * They count unless the overlay replaces them
+   *     They count unless the overlay replaces them
    */
   Iterable<EncodedWrite> writes(
       TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {

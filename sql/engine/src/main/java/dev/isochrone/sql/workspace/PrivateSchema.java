@@ -68,7 +68,7 @@ public final class PrivateSchema {
    *
    * @param similar a schema from which the new one is derived
    * @param start the schema to which the edits are applied: the basis, or one that has some of them
-   * already
+   *     already
    */
   private PrivateSchema(
       Schema basis,
@@ -212,12 +212,12 @@ public final class PrivateSchema {
    * committed:
    *
    * <ul>
-   * <li>Others have changed or dropped a table that the edits change or drop, or have taken one of
-   * its names.
-   * <li>Others have changed which databases survive a region, or the edits do that while others
-   * have added or changed tables.
-   * <li>With both sets of changes, an object of either side would lose its name, or something that
-   * it depends on.
+   *   <li>Others have changed or dropped a table that the edits change or drop, or have taken one
+   *       of its names.
+   *   <li>Others have changed which databases survive a region, or the edits do that while others
+   *       have added or changed tables.
+   *   <li>With both sets of changes, an object of either side would lose its name, or something
+   *       that it depends on.
    * </ul>
    */
   Optional<PrivateSchema> rebase(Schema newest) {

@@ -51,6 +51,7 @@ public final class SessionChannels {
   private final Store store;
   private final Budget budget;
   private final Deque<Notification> unsent = new ArrayDeque<>();
+
   /** The same notifications as {@code unsent}, to detect duplicates. */
   private final Set<Notification> distinct = new HashSet<>();
 
@@ -61,11 +62,15 @@ public final class SessionChannels {
   private final Set<DomainName> domains = new HashSet<>();
 
   private long unsentBytes;
+
   /** The channels as of the last commit, each with the time since which the session listens. */
   private ImmutableMap<String, HlcTimestamp> committed = ImmutableMap.of();
+
   /** The channels on which the session listens if the open transaction commits. */
   private ImmutableSet<String> wanted = committed.keySet();
+
   private Runnable onArrival = () -> {};
+
   /** Receives the session's notifications; null until its first {@code LISTEN}. */
   private volatile Listeners.@Nullable Inbox inbox;
 

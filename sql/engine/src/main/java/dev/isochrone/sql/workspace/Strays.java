@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * make that safe:
  *
  * <ol>
- * <li>A table has no committed strays if that foreign key is valid, and is the only one of its
- * column that leads to rows with homes ({@code Reference.ofHomes}). Any other table is searched in
- * all homes, and the validation of its key moves the strays to their parents.
- * <li>If a transaction separates a child from its parent, both their homes are in {@link #homes}. A
- * search of one of these homes then includes the others.
- * <li>{@code ChildMoves} takes each such child to its parent before the commit.
+ *   <li>A table has no committed strays if that foreign key is valid, and is the only one of its
+ *       column that leads to rows with homes ({@code Reference.ofHomes}). Any other table is
+ *       searched in all homes, and the validation of its key moves the strays to their parents.
+ *   <li>If a transaction separates a child from its parent, both their homes are in {@link #homes}.
+ *       A search of one of these homes then includes the others.
+ *   <li>{@code ChildMoves} takes each such child to its parent before the commit.
  * </ol>
  *
  * <p>For example, a statement gives a project in eu-west to a team in us-east. Its triggers search
@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  * has written to both homes, so the wider search needs no further region.
  *
  * @param homes the homes in which the transaction has moved a row, removed a parent or written a
- * child without a parent, and those in which it has added a parent afterwards
+ *     child without a parent, and those in which it has added a parent afterwards
  * @param awaited the missing parents of the children that it has written. Under a deferred foreign
- * key, another transaction can commit such a parent in any home
+ *     key, another transaction can commit such a parent in any home
  */
 public record Strays(Set<String> homes, Set<Parent> awaited) {
   public static final Strays NONE = new Strays(Set.of(), Set.of());

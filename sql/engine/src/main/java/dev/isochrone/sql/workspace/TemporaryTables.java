@@ -40,14 +40,18 @@ public final class TemporaryTables {
 
   private final PrivateSequences sequences = new PrivateSequences();
   private String namespace = "";
+
   /**
    * The last id that {@code newId} has given, as an offset in the range of temporary ids. It wraps.
    */
   private int lastNumber;
+
   private long bytes;
   private List<SqlObject> objects = List.of();
+
   /** The rows of each object, by the id of its table. The cluster stores none of them. */
   private Map<Integer, Overlay> rows = Map.of();
+
   private @Nullable Layers layers;
 
   /** The cluster's schema, and the same with these objects. */

@@ -62,15 +62,15 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * <ul>
- * <li>Its DDL is in a {@code PrivateSchema}.
- * <li>It <b>closes</b> a table, which keeps all other writers out, before it relies on all of the
- * table's rows, for example to build an index.
- * <li>Its writes to a closed, new or temporary table go to an {@code Overlay}, which can spill to
- * disk. So do all writes of a large transaction that stores its locks. An overlay is <b>whole</b>
- * if no stored row counts, because the table is new, truncated or rewritten.
- * <li>The commit <b>uploads</b> each table's writes in one of three roles: as a {@code NEW} table,
- * as the {@code REPLACEMENT} of an existing table whose overlay is whole, or as a {@code PATCH} of
- * its rows.
+ *   <li>Its DDL is in a {@code PrivateSchema}.
+ *   <li>It <b>closes</b> a table, which keeps all other writers out, before it relies on all of the
+ *       table's rows, for example to build an index.
+ *   <li>Its writes to a closed, new or temporary table go to an {@code Overlay}, which can spill to
+ *       disk. So do all writes of a large transaction that stores its locks. An overlay is
+ *       <b>whole</b> if no stored row counts, because the table is new, truncated or rewritten.
+ *   <li>The commit <b>uploads</b> each table's writes in one of three roles: as a {@code NEW}
+ *       table, as the {@code REPLACEMENT} of an existing table whose overlay is whole, or as a
+ *       {@code PATCH} of its rows.
  * </ul>
  *
  * <p>It also keeps the session's temporary tables and notification channels, and a few logs that
@@ -93,19 +93,26 @@ public final class Workspace {
   private final Store store;
   private final Supplier<Schema> committed;
   private final Supplier<Scratch> scratches;
+
   /**
    * The memory and files of all overlays. It numbers their writes, so that one number, a mark,
    * names a state of all of them.
    */
   private final Scratch scratch;
+
   private final Budget budget;
+
   /** The transaction's DDL, for other residency domains to repeat at the commit. */
   private final DomainLog domainLog;
+
   private final SessionChannels channels;
+
   /** The changes of schema and rights, whose outcome the audit log must get. */
   private final CommandLog commands;
+
   /** What running writes must know of the statements that their triggers and functions run. */
   private final Nesting nesting = new Nesting();
+
   private final SessionLocks locks;
   private final Runnable checkCancelled;
   private final Consumer<SqlException> notices;
@@ -648,11 +655,12 @@ public final class Workspace {
    * stays open, and the caller rolls it back. The steps are:
    *
    * <ol>
-   * <li>Upload the written rows to hidden tables, and let other residency domains add theirs.
-   * <li>Close the remaining tables that the transaction has used or dropped. With stored locks, the
-   * used tables stay open.
-   * <li>Validate the transaction's reads.
-   * <li>Commit the definitions with the uploads, again on a newer schema if others have changed it.
+   *   <li>Upload the written rows to hidden tables, and let other residency domains add theirs.
+   *   <li>Close the remaining tables that the transaction has used or dropped. With stored locks,
+   *       the used tables stay open.
+   *   <li>Validate the transaction's reads.
+   *   <li>Commit the definitions with the uploads, again on a newer schema if others have changed
+   *       it.
    * </ol>
    *
    * @param used the ids of the tables that this transaction has written, locked or validated
@@ -713,8 +721,8 @@ public final class Workspace {
    * Whether an upload must be made. A replacement always must, and anything else if it has rows.
    *
    * @param needsIndexes whether an empty new index counts, too. With a patch, the index may be
-   * empty only because of that patch, and its upload hides the moments before. With other domains,
-   * all its entries may come from there
+   *     empty only because of that patch, and its upload hides the moments before. With other
+   *     domains, all its entries may come from there
    */
   private static boolean isNeeded(Upload upload, boolean needsIndexes) {
     boolean isIndex = upload.table().attributes().links().kind() == Links.Kind.INDEX;

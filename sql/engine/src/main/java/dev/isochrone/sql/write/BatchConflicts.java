@@ -126,7 +126,7 @@ public final class BatchConflicts {
    * with another unwritten update, their order matters, so this runs {@code flush} first.
    *
    * @return whether the results of {@code tryFind} for the later rows of the batch still hold. They
-   * don't if the update takes a value for which the batch has searched
+   *     don't if the update takes a value for which the batch has searched
    */
   public boolean beforeUpdate(@Nullable Object[] before, @Nullable Object[] after, Runnable flush) {
     checks.generate(after, context);

@@ -91,11 +91,12 @@ final class ChildMoves {
   /**
    * Moves the children of the noted parents, and then their children: a child that moves is noted
    * as a moved parent in turn. Each foreign key is one of three cases:
+   *
    * <ul>
-   * <li>The children don't take their homes from it, so they stay.
-   * <li>They do, and this statement may move rows, so they move now.
-   * <li>They do, but this statement runs within another write that still needs the rows' keys. The
-   * moves are postponed until that write ends.
+   *   <li>The children don't take their homes from it, so they stay.
+   *   <li>They do, and this statement may move rows, so they move now.
+   *   <li>They do, but this statement runs within another write that still needs the rows' keys.
+   *       The moves are postponed until that write ends.
    * </ul>
    */
   void finish() {

@@ -39,7 +39,7 @@ record ChildSearch(Context context, Reference reference) {
    * child needs a lock, and the commit does not repeat the search.
    *
    * @param writesPerKey how many writes each key of a child causes: two in a move, and none if the
-   * children are only checked
+   *     children are only checked
    */
   void closeIfLarge(EditSpool parents, int writesPerKey) {
     SqlTransaction transaction = context.transaction();

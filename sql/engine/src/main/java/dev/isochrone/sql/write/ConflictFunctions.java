@@ -54,6 +54,7 @@ public record ConflictFunctions(Context context, Table table) {
   /** The result columns that describe one version of a row, in both lists. */
   private static final String VERSION =
       "id text, key jsonb, value jsonb, region text, written_at timestamptz";
+
   private static final BaseEncoding IDS = BaseEncoding.base64Url().omitPadding();
 
   public static void define(Overloads o) {

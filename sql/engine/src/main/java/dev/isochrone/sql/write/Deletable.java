@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The rows that background work, such as expiry, can delete without waiting for their writers.
  *
  * @param locked the keys of those rows, which are now locked. A row of a global table counts only
- * in its first home, so that one region deletes it
+ *     in its first home, so that one region deletes it
  * @param referenced how many rows are left out, because a foreign key forbids their deletion
  */
 public record Deletable(List<Key> locked, int referenced) {

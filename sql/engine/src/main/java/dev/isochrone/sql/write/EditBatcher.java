@@ -26,6 +26,7 @@ public final class EditBatcher implements Edits {
   private final Triggers.Firing firing;
   private EditSpool edits;
   private final RowProgress found;
+
   /**
    * Whether some update changes a key or a unique value, so that {@code finish} may need two
    * passes.

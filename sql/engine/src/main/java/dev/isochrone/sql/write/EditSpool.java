@@ -28,8 +28,10 @@ final class EditSpool implements AutoCloseable {
 
   private final Context context;
   private final long batchBytesMax;
+
   /** The edits until they spill; empty afterwards. */
   private final List<RowEdit> first = new ArrayList<>();
+
   private long bytes;
   private @Nullable Spilled spilled;
 

@@ -83,6 +83,7 @@ final class ForeignKeys {
 
   /** False if all foreign keys shall behave as with {@code NO ACTION}. */
   private boolean hasActions = true;
+
   /** Gives the {@code ON DELETE} action of a foreign key. An erasure overrides the declared one. */
   private Function<Reference, Action> onDelete = reference -> reference.key().onDelete();
 
@@ -161,15 +162,17 @@ final class ForeignKeys {
 
   /**
    * Collects the written rows whose parents must be checked. The first case that fits a row counts:
+   *
    * <ul>
-   * <li>It is new, has another reference, or has changed its home although this key decides that
-   * home. Its parent is checked.
-   * <li>It has changed only its home. It needs no check, but with {@code hidesNewKeys} it locks its
-   * parent again.
-   * <li>It has another primary key. It is checked if an earlier check may still wait under its old
-   * key, or with {@code hidesNewKeys}.
-   * <li>It has another primary key, and this is a home key that is not validated yet. It locks its
-   * parent and follows it, because a running validation would look for it under its old key.
+   *   <li>It is new, has another reference, or has changed its home although this key decides that
+   *       home. Its parent is checked.
+   *   <li>It has changed only its home. It needs no check, but with {@code hidesNewKeys} it locks
+   *       its parent again.
+   *   <li>It has another primary key. It is checked if an earlier check may still wait under its
+   *       old key, or with {@code hidesNewKeys}.
+   *   <li>It has another primary key, and this is a home key that is not validated yet. It locks
+   *       its parent and follows it, because a running validation would look for it under its old
+   *       key.
    * </ul>
    */
   private void addChildren(Reference reference, List<RowEdit> changes) {

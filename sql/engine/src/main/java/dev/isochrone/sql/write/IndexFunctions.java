@@ -42,6 +42,7 @@ final class IndexFunctions extends RowExpression {
   private final Library library;
   private final Schema schema;
   private final Table table;
+
   /**
    * The plans of the functions' statements, by statement and by the names and types of its
    * variables.
@@ -67,12 +68,15 @@ final class IndexFunctions extends RowExpression {
    */
   private final class Evaluation extends StoredContext implements Host {
     private @Nullable Functions functions;
+
     /**
      * The variables of the function whose statement is being planned. The binder looks names up in
      * them.
      */
     private Variables variables = Variables.NONE;
+
     private List<String> path = List.of();
+
     /** Counts the checks for cancellation, which serve as the measure of work. */
     private int steps;
 

@@ -54,8 +54,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndexWriter {
   private final Index index;
+
   /** The hidden table with the entries. In contrast, {@code index.spec()} is the indexed table. */
   private final TableSpec spec;
+
   private final SqlTransaction transaction;
   private final Context context;
   private final TableReader reader;

@@ -44,6 +44,7 @@ public final class ReferenceReader {
   private final Reference reference;
   private final List<Integer> childColumns;
   private final List<Integer> parentColumns;
+
   /** Whether the key ties a padded {@code char} column to a column of another text type. */
   private final boolean mixesPadding;
 
@@ -116,7 +117,7 @@ public final class ReferenceReader {
    * needs no parent, and is not returned.
    *
    * @param guard how the read of the parents is protected against other writers, for example by
-   * locks
+   *     locks
    */
   public List<@Nullable Object[]> orphans(
       List<@Nullable Object[]> children, TableReader reader, Guard guard, StrayListener listener) {

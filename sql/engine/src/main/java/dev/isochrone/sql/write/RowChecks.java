@@ -89,7 +89,7 @@ public final class RowChecks {
    * Throws if a new row violates a constraint.
    *
    * @param before the row that it replaces, or null. That row has passed the valid checks, so those
-   * of unchanged columns are skipped
+   *     of unchanged columns are skipped
    */
   void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
     check(before, row, context, /* isUsersWrite= */ true);
@@ -100,8 +100,8 @@ public final class RowChecks {
    * {@code before}. For a new row, all columns differ.
    *
    * @param isUsersWrite whether to also test each {@code NOT VALID} check whose columns are
-   * unchanged. The old row may violate such a check, because existing rows were never tested
-   * against it
+   *     unchanged. The old row may violate such a check, because existing rows were never tested
+   *     against it
    */
   private void check(
       @Nullable Object @Nullable [] before,

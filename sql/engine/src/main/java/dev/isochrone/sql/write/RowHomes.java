@@ -41,8 +41,10 @@ public final class RowHomes {
 
   private final Context context;
   private final Guard guard;
+
   /** Whether the statement has been counted as a write of a tenant. */
   private boolean hasCounted;
+
   /** The parents that {@code scanParents} has read; null if it was not called. */
   private @Nullable KnownParents scanned;
 

@@ -88,6 +88,7 @@ public final class RowWriter {
   private boolean isOneBatch;
   private @Nullable UUID lastHiddenKey;
   private Listener listener = (table, isDeleted) -> {};
+
   /** How many rows were written, by table id, for reports of progress. */
   private final Map<Integer, RowProgress> written = new HashMap<>();
 

@@ -38,7 +38,9 @@ final class SequenceCache {
 
   /** The definition under which {@code values} were taken. They are dropped when it changes. */
   private @Nullable SequenceDefinition definition;
+
   private ImmutableLongArray values = ImmutableLongArray.of();
+
   /** The number, as {@code draws} counts, of the last draw that has been answered. */
   private long lastAnsweredDraw;
 

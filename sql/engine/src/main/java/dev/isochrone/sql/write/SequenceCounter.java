@@ -39,12 +39,13 @@ import java.util.stream.LongStream;
  * <p>A failover loses the row's last writes, and could so repeat values. But inserts must not wait
  * for other regions. So the counter may run ahead of its standbys and other reachable heirs, by a
  * bounded distance:
+ *
  * <ul>
- * <li>Once in each {@link SequenceDefinition#lead}, a fixed number of steps, the counter passes a
- * <b>checkpoint</b>. For that, all these regions must have received the previous checkpoint. A
- * failover thus loses at most two leads.
- * <li>The row records which {@link Setbacks} it knows: events that may have lost acknowledged
- * writes, such as failovers. A reader of the row skips two leads for each further one.
+ *   <li>Once in each {@link SequenceDefinition#lead}, a fixed number of steps, the counter passes a
+ *       <b>checkpoint</b>. For that, all these regions must have received the previous checkpoint.
+ *       A failover thus loses at most two leads.
+ *   <li>The row records which {@link Setbacks} it knows: events that may have lost acknowledged
+ *       writes, such as failovers. A reader of the row skips two leads for each further one.
  * </ul>
  *
  * <p>The skip needs no confirmation from other regions: if another failover loses it, the next
@@ -62,7 +63,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
    * The content of the row.
    *
    * @param position the counter's value, with its <b>generation</b>, which tells the last {@code
-   * RESTART} or {@code setval} from earlier ones
+   *     RESTART} or {@code setval} from earlier ones
    * @param setbacks a number that says which setbacks the position has already skipped
    * @param spent the steps since the last checkpoint
    * @param checkpoint the packed time of the last checkpoint; 0 before the first

@@ -50,8 +50,10 @@ public final class Triggers {
   private final Context context;
   private final RowWriter writer;
   private final Map<Table, Backlog> backlogs = new LinkedHashMap<>();
+
   /** The OIDs of the tables for which {@code stepThrough} was called. */
   private final Set<Integer> stepwise = new HashSet<>();
+
   /** Whether the statement fires triggers, which is so from its first {@code begin} on. */
   private boolean isOn;
 
@@ -59,7 +61,7 @@ public final class Triggers {
    * The {@code AFTER} triggers that are left to fire for a table.
    *
    * @param rows the changed rows as {@code RowEdit.toEntry} encodes them. Element 0 of each lists
-   * the numbers of the triggers that fire for it
+   *     the numbers of the triggers that fire for it
    * @param ofRows the row triggers, by their numbers
    * @param ofStatement the {@code AFTER STATEMENT} triggers of each event that has begun
    */
@@ -278,9 +280,12 @@ public final class Triggers {
     private final Table table;
     private final List<BoundTrigger> before;
     private final List<BoundTrigger> after;
+
     /** Whether a trigger has transition tables, which need all changed rows. */
     private final boolean keepsAllRows;
+
     private final boolean usesTables;
+
     /** How often functions had used the table when this change began. */
     private final long usesAtBegin;
 

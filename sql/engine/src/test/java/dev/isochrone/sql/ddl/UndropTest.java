@@ -134,7 +134,8 @@ class UndropTest {
         """);
     session.run("DROP FUNCTION is_known");
 
-    assertThat(undrop("orders")).anyMatch(note -> note.contains("policy known of orders accepts no row"));
+    assertThat(undrop("orders"))
+        .anyMatch(note -> note.contains("policy known of orders accepts no row"));
     assertThat(session.run("SELECT qual FROM pg_policies")).containsExactly("false");
   }
 

@@ -22,7 +22,7 @@ public final class Candidates<T> {
    * The chosen function.
    *
    * @param types maps a declared type to its meaning in this call, such as {@code anyelement} to
-   * {@code int4}
+   *     {@code int4}
    */
   public record Choice<T>(T function, UnaryOperator<Type> types) {}
 

@@ -46,8 +46,10 @@ final class DateScanner {
   }
 
   private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
+
   /** The patterns whose input does not begin with a digit, such as month names and {@code AM}. */
   private static final Pattern WORD_PATTERN = Pattern.compile("MON.*|DAY|DY|[ABP].*|TZH");
+
   private static final CharMatcher SEPARATOR =
       CharMatcher.inRange(' ', '~')
           .and(CharMatcher.forPredicate(Character::isLetterOrDigit).negate());
@@ -64,6 +66,7 @@ final class DateScanner {
 
   /** Whether the template counts hours from 1 to 12. */
   private boolean hasHalfDays;
+
   /** The sign of the input's offset from UTC, or 0 if the input has no offset. */
   private int zoneSign;
 

@@ -69,7 +69,7 @@ public final class ElementAssignment {
    * missing containers of the path, and fills a gap in an array with nulls.
    *
    * @param old null if this part is missing. It then becomes an array if the next step is an
-   * integer, and otherwise an object
+   *     integer, and otherwise an object
    */
   private static Json inJson(@Nullable Json old, List<String> path, Json value) {
     if (path.isEmpty()) {

@@ -32,6 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
 final class ExtensionFunctions {
   private static final int RANDOM_BYTES_MAX = 1024;
   static final Instant GREGORIAN_START = Instant.parse("1582-10-15T00:00:00Z");
+
   /** The bit that marks the node of a version 1 UUID as random, and not a real MAC address. */
   private static final long MULTICAST = 1L << 40;
 

@@ -24,6 +24,7 @@ public final class JsonBuilders {
   private static final ImmutableSet<Type> NUMBERS =
       ImmutableSet.of(
           Types.INT2, Types.INT4, Types.INT8, Types.FLOAT4, Types.FLOAT8, Types.NUMERIC);
+
   /** A time whose offset has only hours, such as {@code +02}. JSON gets the form {@code +02:00}. */
   private static final Pattern WHOLE_HOURS = Pattern.compile("T[\\d:.]+[+-]\\d\\d(?!:)");
 

@@ -58,6 +58,7 @@ final class JsonPathSearch {
 
   /** The value of {@code @}: the item that the innermost filter tests. */
   private Json current;
+
   /**
    * The value of {@code last}: the last index of the array whose subscripts are being evaluated.
    */

@@ -89,6 +89,7 @@ public final class OrderedAggregates {
     private @Nullable Object fractions;
 
     private long rows;
+
     /** The position of the next row, from 0. */
     private long next;
 

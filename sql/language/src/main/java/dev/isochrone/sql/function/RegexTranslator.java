@@ -43,11 +43,15 @@ final class RegexTranslator {
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?[=!]|#)|\\[\\[:[<>]:]]");
   private static final Pattern QUANTIFIER =
       Pattern.compile("(?:[*+?]|\\{(\\d{1,9})(?:,(\\d{0,9}))?})(\\?)?");
+
   /** A quantifier where an atom must stand. */
   private static final Pattern MISPLACED = Pattern.compile("[*+?]|\\{\\d");
+
   private static final Pattern ANCHOR = Pattern.compile("[$^]|\\\\[AZyYmM]");
+
   /** An atom that certainly matches a word character: no quantifier after it makes it optional. */
   private static final Pattern WORD_NEXT = Pattern.compile("(?:[\\w\\p{L}]|\\\\[wd])(?![*?{\\s])");
+
   private static final Pattern SHORTHAND = Pattern.compile("\\\\([dswDSW])");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:(\\w*):]");
   private static final Pattern COLLATING = Pattern.compile("\\[[.=]");
@@ -69,14 +73,17 @@ final class RegexTranslator {
   private static final int TRANSLATION_LENGTH_MAX = 1 << 20;
 
   private final String source;
+
   /** Whether classes, cases and word boundaries follow Unicode. Otherwise they know only ASCII. */
   private final boolean isUnicode;
+
   /**
    * Whether the translation is for a {@link FramedText}. RE2's word boundaries know only ASCII
    * letters, so a pattern with boundaries in Unicode runs on a view of the text that wraps each
    * character in ASCII markers. Each atom of the pattern must then be wrapped likewise.
    */
   private boolean isFramed;
+
   private final StringBuilder out = new StringBuilder();
   private int position;
   private String options;

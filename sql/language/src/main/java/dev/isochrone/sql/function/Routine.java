@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parameters one concrete type for each argument, to which the caller casts implicitly
  * @param isStrict whether the body never gets a NULL argument. The caller handles that case
- * instead: a scalar then yields NULL, a generator no rows, and an aggregate skips the row
+ *     instead: a scalar then yields NULL, a generator no rows, and an aggregate skips the row
  * @param isVolatile whether equal arguments can give different results within one statement
  */
 public record Routine(

@@ -80,7 +80,7 @@ public final class SearchFunctions {
    * Defines the functions that turn text into lexemes under a text search configuration.
    *
    * @param config the first parameter in their signatures, or empty for the forms that use the
-   * session's configuration
+   *     session's configuration
    */
   private static void defineAnalysis(
       Overloads overloads, String config, Function<FunctionCall, Analyzer> analyzer) {

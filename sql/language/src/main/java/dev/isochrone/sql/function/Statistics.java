@@ -84,7 +84,7 @@ final class Statistics {
    * Defines a variance and its root, the standard deviation.
    *
    * @param lost the degrees of freedom that are subtracted from the count: 1 for a sample, and 0
-   * for a population
+   *     for a population
    */
   private static void spread(Overloads overloads, String variance, String deviation, int lost) {
     floats(

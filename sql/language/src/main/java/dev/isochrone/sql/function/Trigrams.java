@@ -21,6 +21,7 @@ public final class Trigrams {
   private static final String DOTTED = "İÌÍĨ";
 
   private final LongConsumer sink;
+
   /** The last three code points that were read, with the newest in the lowest bits. */
   private long window = BLANKS;
 

@@ -32,6 +32,7 @@ public final class Analyzer {
    */
   private static final Pattern WEB_OPERAND =
       Pattern.compile("(?U)([-\\s!&|()<]*+)(?:\"([^\"]*+)\"?|(.[^\\s!&|()<:\"]*+))");
+
   private static final Pattern WEB_OR =
       Pattern.compile("(?U)[\\s!&|()<]*+[oO][rR](?=[^\\w-]\\s*+\\S)");
 

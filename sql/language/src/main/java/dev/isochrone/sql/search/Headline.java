@@ -22,11 +22,11 @@ import java.util.function.BinaryOperator;
  * the query's words there. The steps follow PostgreSQL's:
  *
  * <ol>
- * <li>Split the text into tokens. A token is <b>marked</b> if an operand of the query names it.
- * <li>Find the <b>covers</b>: from each marked token, the shortest span that matches the query.
- * <li>Show the best cover, grown or cut to between {@code MinWords} and {@code MaxWords} words.
- * With {@code MaxFragments}, show several <b>fragments</b> of covers instead. If there is no cover,
- * show the text's beginning.
+ *   <li>Split the text into tokens. A token is <b>marked</b> if an operand of the query names it.
+ *   <li>Find the <b>covers</b>: from each marked token, the shortest span that matches the query.
+ *   <li>Show the best cover, grown or cut to between {@code MinWords} and {@code MaxWords} words.
+ *       With {@code MaxFragments}, show several <b>fragments</b> of covers instead. If there is no
+ *       cover, show the text's beginning.
  * </ol>
  *
  * <p>A span should not begin or end at a <b>poor end</b>: an unmarked token that is no word, is a
@@ -47,6 +47,7 @@ public final class Headline {
 
   /** The tokens that count as words for the limits of length. */
   private final BitSet words = new BitSet();
+
   private final BitSet marked = new BitSet();
   private final BitSet shown = new BitSet();
 

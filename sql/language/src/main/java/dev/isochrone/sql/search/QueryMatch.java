@@ -17,14 +17,14 @@ import java.util.function.Function;
  * {@code a} are shifted by one and intersected with those of {@code b}.
  *
  * @param positions gives a bit for each position where an operand occurs. Bit 0 stands for an
- * occurrence with an unknown position, as in a stripped vector
+ *     occurrence with an unknown position, as in a stripped vector
  */
 public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment environment) {
   /**
    * The matches of a part of a phrase.
    *
    * @param ends a bit for each position where a match ends. A negation matches at infinitely many
-   * positions, so its number is negative
+   *     positions, so its number is negative
    * @param width the distance from the first position of a match to its last
    */
   private record Spans(BigInteger ends, int width) {

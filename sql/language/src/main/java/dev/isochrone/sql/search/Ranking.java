@@ -41,6 +41,7 @@ public record Ranking(
   private static final int BY_ITSELF = 32;
   private static final double SUM_OF_INVERSE_SQUARES = 1.64493406685;
   private static final int NEAR_DISTANCE_MAX = 100;
+
   /** Stands in for the occurrences of a lexeme that has no positions. */
   private static final ImmutableIntArray UNKNOWN =
       ImmutableIntArray.of(TsVector.occurrence(TsVector.POSITION_MAX, 0));
@@ -189,7 +190,7 @@ public record Ranking(
    * The divisors that {@code normalization} asks for, with 1 for each of the others.
    *
    * @param logOfBase the natural logarithm of the base for {@code BY_LOG_LENGTH}, in which the two
-   * ranks differ
+   *     ranks differ
    */
   private double[] divisors(double logOfBase) {
     int lexemes = vector.lexemes().size();

@@ -59,7 +59,7 @@ final class Tokenizer {
    * A pattern for one kind of token.
    *
    * @param futile if the rule fails at a position, it is not tried again within the text that this
-   * pattern matches there. That keeps the time linear
+   *     pattern matches there. That keeps the time linear
    */
   private record Rule(Kind kind, Pattern pattern, Optional<Pattern> futile) {
     Rule(Kind kind, String regex) {
@@ -131,9 +131,12 @@ final class Tokenizer {
   private final Environment environment;
   private final Consumer<Token> out;
   private final Map<Pattern, Matcher> matchers = new HashMap<>();
+
   /** For each rule, the position before which it is not tried again. */
   private final int[] skippedUntil = new int[RULES.size()];
+
   private int at;
+
   /** Whether the position is within a script or style element of HTML, where only tags count. */
   private boolean isInScript;
 

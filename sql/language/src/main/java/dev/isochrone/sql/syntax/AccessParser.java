@@ -178,7 +178,7 @@ final class AccessParser {
    * follows.
    *
    * @param isForDefaults whether it is part of {@code ALTER DEFAULT PRIVILEGES}, which names no
-   * objects
+   *     objects
    */
   private static AccessStatement.Body grant(Tokens in, boolean isForDefaults) {
     boolean isGrant = in.next().is("grant");

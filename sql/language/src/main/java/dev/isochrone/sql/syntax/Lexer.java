@@ -20,8 +20,10 @@ final class Lexer {
 
   private final String text;
   private final List<Token> tokens = new ArrayList<>();
+
   /** The position at which the current token begins. */
   private int start;
+
   /** The position of the first character that is not read yet. */
   private int next;
 

@@ -44,7 +44,7 @@ final class PartitionParser {
    * parent}.
    *
    * @param implied the options that stand for earlier words of the statement, such as {@code
-   * UNLOGGED}
+   *     UNLOGGED}
    */
   static Definition createOf(
       Tokens in, QualifiedName name, boolean ifNotExists, List<Option> implied) {

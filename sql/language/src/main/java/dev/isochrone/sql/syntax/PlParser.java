@@ -28,6 +28,7 @@ final class PlParser {
   /** The keywords that end a list of statements. */
   private static final Set<String> ENDS =
       Set.of("end", "else", "elsif", "elseif", "when", "exception");
+
   private static final Set<String> LEVELS =
       Set.of("debug", "log", "info", "notice", "warning", "exception");
   private static final Set<String> RAISE_OPTIONS =
@@ -44,12 +45,14 @@ final class PlParser {
           "constraint_name",
           "table_name",
           "schema_name");
+
   /** The name of the hidden variable that holds the operand of a {@code CASE}. */
   private static final String CASE_VARIABLE = "value of CASE";
 
   private final String source;
   private final Tokens in;
   private final List<EmbeddedSql> statements = new ArrayList<>();
+
   /**
    * The cursors declared with a query so far. {@code FOR x IN name} needs them to tell a cursor
    * from an expression.
@@ -64,7 +67,9 @@ final class PlParser {
 
   /** Whether the source has an {@code EXECUTE}. */
   private boolean isDynamic;
+
   private int line = 1;
+
   /** The index in the source up to which {@code line} has counted the line feeds. */
   private int linesCountedTo;
 

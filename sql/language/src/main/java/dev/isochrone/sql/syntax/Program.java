@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param block the outermost block of PL/pgSQL; empty for a function in SQL
  * @param statements all SQL in the source
  * @param usesTables whether the body itself may use tables. If false, the functions that it calls
- * still can
+ *     still can
  * @param calls the names of the functions that the source calls
  */
 public record Program(
@@ -50,7 +50,7 @@ public record Program(
    * Creates the program from its parsed parts.
    *
    * @param isDynamic whether the source has an {@code EXECUTE}, whose text is only known at run
-   * time and so may use any table
+   *     time and so may use any table
    */
   static Program of(
       String source,

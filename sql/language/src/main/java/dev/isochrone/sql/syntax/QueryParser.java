@@ -25,9 +25,11 @@ import java.util.function.Function;
 final class QueryParser {
   private static final Set<String> CONTINUATIONS =
       Set.of("union", "intersect", "except", "order", "limit", "offset", "fetch", "for");
+
   /** The tokens that follow the select list. If one comes first, the list is empty. */
   private static final Set<String> AFTER_ITEMS =
       Set.of(")", "from", "into", "where", "group", "having", "window");
+
   private static final Set<String> WRITES = Set.of("insert", "update", "delete", "merge");
 
   private QueryParser() {}

@@ -62,7 +62,7 @@ final class SequenceParser {
    * Reads the options of a sequence.
    *
    * @param allowsSet whether {@code SET} may precede each option, as in {@code ALTER COLUMN ... SET
-   * INCREMENT BY 2}
+   *     INCREMENT BY 2}
    */
   private static Definition.SequenceOptions options(Tokens in, boolean allowsSet) {
     Optional<TypeName> type = Optional.empty();

@@ -304,7 +304,7 @@ final class TableParser {
    * Reads a constraint after its name.
    *
    * @param column present if the constraint stands in that column's definition, and so lists no
-   * columns
+   *     columns
    */
   private static Constraint constraint(Tokens in, Optional<String> name, Optional<String> column) {
     int at = in.at();

@@ -29,8 +29,10 @@ final class Tokens {
 
   private final String text;
   private final List<Token> tokens;
+
   /** Whether the first of three parts of a name may be this database. */
   private final Predicate<String> isDatabase;
+
   private int next;
 
   /** The level in the tree of the node that is being parsed. */

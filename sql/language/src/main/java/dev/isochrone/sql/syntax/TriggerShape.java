@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param constraint present for a constraint trigger
  * @param oldTable with {@code newTable}, the names of the transition tables ({@code REFERENCING OLD
- * TABLE AS ...}), in which the trigger sees the changed rows
+ *     TABLE AS ...}), in which the trigger sees the changed rows
  */
 public record TriggerShape(
     boolean isBefore,

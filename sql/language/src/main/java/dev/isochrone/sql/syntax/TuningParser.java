@@ -16,9 +16,11 @@ import java.util.Set;
  */
 final class TuningParser {
   private static final Set<String> OF_COLUMN = Set.of("n_distinct", "n_distinct_inherited");
+
   /** Maps each keyword to PostgreSQL's one-letter code. An empty value resets the option. */
   private static final Map<String, String> STORAGES =
       Map.of("plain", "p", "external", "e", "extended", "x", "main", "m", "default", "");
+
   private static final Map<String, String> COMPRESSIONS =
       Map.of("pglz", "p", "lz4", "l", "default", "");
 

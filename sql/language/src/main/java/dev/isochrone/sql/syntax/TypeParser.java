@@ -105,7 +105,7 @@ final class TypeParser {
    * Reads a type without its array brackets.
    *
    * @param isConstant whether a string follows, as in {@code char 'abc'}. A bare {@code char} or
-   * {@code bit} then has no length, instead of the length 1
+   *     {@code bit} then has no length, instead of the length 1
    */
   private static TypeName element(Tokens in, boolean isConstant) {
     int at = in.at();

@@ -25,8 +25,8 @@ public final class Casts {
     Type to = target.base();
     if (from.equals(to)) {
       return Optional.of(Cast.RELABEL);
-    // The target is an ordinary array. Vector types such as int2vector have elements too, but
-    // unlike arrays they have array types of their own.
+      // The target is an ordinary array. Vector types such as int2vector have elements too, but
+      // unlike arrays they have array types of their own.
     } else if (to.element().isPresent() && to.arrayOid() == 0) {
       return toArray(from, to, use);
     } else if (from.isRow() && to.is(Types.RECORD)) {

@@ -9,8 +9,8 @@ import java.util.Optional;
  * Text that is not compared by its bytes: with a collation, as {@code citext}, or both.
  *
  * @param text the underlying type. Its {@code hashKey} gives the form of a value that counts in
- * comparisons: in lower case for {@code citext} ({@code FOLDED}), and without trailing spaces for
- * {@code char}
+ *     comparisons: in lower case for {@code citext} ({@code FOLDED}), and without trailing spaces
+ *     for {@code char}
  */
 record CollatedCodec(TextCodec text, Optional<Collation> collation) implements Codec.Keyed<String> {
   /** The codec of a string type with another collation. */

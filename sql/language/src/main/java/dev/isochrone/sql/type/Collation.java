@@ -21,7 +21,7 @@ import java.util.function.IntUnaryOperator;
  * of plans that run at partitions, contain the whole value, so no reader needs a catalog.
  *
  * @param isIcu whether its provider is ICU. The locales of libc also sort by ICU, but change cases
- * letter by letter
+ *     letter by letter
  * @param isDeterministic whether only identical texts are equal
  */
 public record Collation(

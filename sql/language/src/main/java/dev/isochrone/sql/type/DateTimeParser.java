@@ -63,11 +63,14 @@ final class DateTimeParser {
   private final Environment environment;
   private final Map<Field, Long> fields = new EnumMap<>(Field.class);
   private @Nullable ZoneId zone;
+
   /**
    * The value of {@code infinity}, {@code -infinity} or {@code epoch}, if the text has such a word.
    */
   private @Nullable Instant special;
+
   private boolean hasMonthName;
+
   /** Whether the year had at most two digits, and so still needs its century. */
   private boolean hasShortYear;
 

@@ -22,6 +22,7 @@ enum IntervalFields {
   MINUTE_TO_SECOND(0x1800, IntervalUnit.SECOND);
 
   final int mask;
+
   /** The smallest unit that the type names, such as the minute in {@code day to minute}. */
   final IntervalUnit last;
 

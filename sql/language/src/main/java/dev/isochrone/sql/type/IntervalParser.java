@@ -31,9 +31,11 @@ final class IntervalParser {
       Pattern.compile(
           "P(?=.)(?:#Y)?(?:#M)?(?:#W)?(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?"
               .replace("#", "(-?[\\d.]+)"));
+
   /** The form {@code P0001-02-03T04:05:06}. The empty group stands for the weeks. */
   private static final Pattern ISO_ALTERNATIVE =
       Pattern.compile("P(\\d+)-(\\d+)-()(\\d+)(?:T(\\d+):(\\d+):([\\d.]+))?");
+
   private static final List<IntervalUnit> ISO_UNITS =
       List.of(
           IntervalUnit.YEAR,
@@ -46,8 +48,10 @@ final class IntervalParser {
 
   private final String text;
   private final IntervalFields fields;
+
   /** The units that were read. Each may occur only once, so adding 0 of a unit uses it up. */
   private final Set<IntervalUnit> seen = EnumSet.noneOf(IntervalUnit.class);
+
   private int years;
   private int months;
   private int days;
@@ -101,7 +105,7 @@ final class IntervalParser {
                 below(12, matcher.group(3)));
         unit = IntervalUnit.MONTH;
         add(matcher.group(1).equals("-") ? -count : count, 0, unit);
-      // A number: signs, digits and the point sort before the letters.
+        // A number: signs, digits and the point sort before the letters.
       } else if (token.charAt(0) < 'a') {
         addNumber(token, unit);
         unit = unit == IntervalUnit.HOUR ? IntervalUnit.DAY : unit;

@@ -75,12 +75,16 @@ final class Connection {
   private final Liveness liveness = new Liveness();
   private final long acceptedNanos;
   private final Shared server;
+
   /** Completes when the client has logged in. */
   private final CompletableFuture<Session> session = new CompletableFuture<>();
+
   private volatile boolean staysConnected;
   private volatile BooleanSupplier isRevoked = () -> false;
+
   /** Why another thread has ended the input. The connection's thread reports it to the client. */
   private volatile Optional<SqlException> stopReason = Optional.empty();
+
   /** When the session was terminated; {@code FAREWELL_MAX} counts from then. */
   private volatile OptionalLong terminatedNanos = OptionalLong.empty();
 

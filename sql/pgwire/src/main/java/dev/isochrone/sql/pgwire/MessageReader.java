@@ -44,10 +44,13 @@ final class MessageReader {
   private final DataInputStream in;
   private final ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES);
   private final Semaphore budget;
+
   /** The messages that {@code next} returns before it reads more: peeked or rewound ones. */
   private final Deque<Message> ahead = new ArrayDeque<>();
+
   /** The messages of this request that {@code next} has returned. */
   private final Deque<Message> kept = new ArrayDeque<>();
+
   private int keptBytes;
   private boolean isRequestKept = true;
 

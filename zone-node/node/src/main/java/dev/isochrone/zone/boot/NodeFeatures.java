@@ -251,8 +251,7 @@ final class NodeFeatures {
   }
 
   private LinksFeature links(LocalNode local, Gateway gateway, ReplicaManager replicas) {
-    var pauses =
-        new LinkOrders(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
+    var pauses = new LinkOrders(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
     return new LinksFeature(node, gateway, replicas, replicas::region, pauses);
   }
 

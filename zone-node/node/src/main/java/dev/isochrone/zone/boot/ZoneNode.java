@@ -86,11 +86,14 @@ public final class ZoneNode implements AutoCloseable {
 
   /** What the replicas and features share, such as clocks, channels and keys. */
   private final NodeParts parts;
+
   private final ScheduledThreadPoolExecutor scheduler;
   private final LinkThreads linkThreads;
   private final ReplicaManager replicas;
+
   /** Ends the process if a replica is stuck. */
   private final Watchdog watchdog;
+
   private final NodeFeatures features;
 
   /**
@@ -119,14 +122,14 @@ public final class ZoneNode implements AutoCloseable {
    * Starts a node: opens its replicas, joins their Raft groups, then accepts requests.
    *
    * @param configured the configuration. The node's id is taken from the context instead, because
-   * the cluster may have given the node another one
+   *     the cluster may have given the node another one
    * @param onFailure called on any thread after an unrecoverable error, for example when a replica
-   * or the thread of a link has stopped
+   *     or the thread of a link has stopped
    * @throws IOException a port is in use, or the data directory can't be read or written
    * @throws RestartLimitException the watchdog has ended this node too often, most recently a short
-   * time ago
+   *     time ago
    * @throws IllegalStateException the cluster has not accepted the data directory for this node. A
-   * directory of an older release, which noted no acceptance, is exempt
+   *     directory of an older release, which noted no acceptance, is exempt
    */
   public static ZoneNode start(
       ZoneNodeConfig configured,

@@ -177,11 +177,12 @@ public record ComparisonHandler(
   /**
    * Compares from the key {@code query.page()} on, span by span. A span has the rows of one table
    * whose copies are in one partition of the other region. The result has one of three forms:
+   *
    * <ul>
-   * <li>The time is up, or enough differences are found. It has the key at which to continue.
-   * <li>The copies are too far behind, or unreachable. It is starved, says why, and has no next
-   * key.
-   * <li>All spans are compared. It has neither a reason nor a next key.
+   *   <li>The time is up, or enough differences are found. It has the key at which to continue.
+   *   <li>The copies are too far behind, or unreachable. It is starved, says why, and has no next
+   *       key.
+   *   <li>All spans are compared. It has neither a reason nor a next key.
    * </ul>
    */
   private Outcome<ComparedRows> compare(

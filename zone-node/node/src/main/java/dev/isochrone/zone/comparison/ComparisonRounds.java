@@ -63,8 +63,10 @@ public final class ComparisonRounds {
    * two rounds.
    */
   private final Deque<ComparisonQuery> todo = new ArrayDeque<>();
+
   /** The differences found so far for the first partition and region of {@code todo}. */
   private final List<RowDifference> found = new ArrayList<>();
+
   private @Nullable CompletableFuture<Answer> running;
   private long startedNanos;
   private long nextNanos;

@@ -26,7 +26,7 @@ import java.util.Optional;
  *
  * @param origin the partition whose rows are compared, with the origin of its region
  * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
- * agree on the owners of all rows
+ *     agree on the owners of all rows
  * @param owners tells which origin answers for a version: its writer, or else the row's home
  */
 public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Owners owners) {
@@ -65,12 +65,13 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
 
   /**
    * Whether the partition answers for a row. The first of these cases decides:
+   *
    * <ul>
-   * <li>The row has a home (no policy), and its table was relocated. {@code owners} decides,
-   * because the relocation may have taken the row from its writer.
-   * <li>The partition's region wrote the row, or the row is multi-master. The partition answers for
-   * it.
-   * <li>The writer was removed. {@code owners} decides, and names the row's home.
+   *   <li>The row has a home (no policy), and its table was relocated. {@code owners} decides,
+   *       because the relocation may have taken the row from its writer.
+   *   <li>The partition's region wrote the row, or the row is multi-master. The partition answers
+   *       for it.
+   *   <li>The writer was removed. {@code owners} decides, and names the row's home.
    * </ul>
    */
   boolean contains(KeyedRow row, PartitionMetadata metadata) {

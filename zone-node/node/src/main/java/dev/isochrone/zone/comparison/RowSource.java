@@ -50,7 +50,7 @@ public interface RowSource {
    *
    * @param ranges ascending; 1 to {@link #RANGES_MAX}
    * @param cut a time that lets both sides cover the same versions; unrelated to the cut of a
-   * failover
+   *     failover
    */
   Outcome<Digests> digests(List<StoredKeyRange> ranges, HlcTimestamp cut);
 

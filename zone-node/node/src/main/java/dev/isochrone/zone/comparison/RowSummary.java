@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param hash a hash of the record; equal versions have equal records
  * @param siblings the versions of a multi-master row, which have no such order
  * @param otherHome the writer of the version, if the row has moved and that is not the compared
- * region
+ *     region
  */
 public record RowSummary(
     StoredKey key,

@@ -158,10 +158,10 @@ public final class StoredRows implements RowSource {
    * although no row is lost:
    *
    * <ul>
-   * <li>The store's log and the scope disagree on the number of removed regions, or the region of
-   * either side is leaving the cluster.
-   * <li>The table was dropped.
-   * <li>The partition has given a part of the range away in a split.
+   *   <li>The store's log and the scope disagree on the number of removed regions, or the region of
+   *       either side is leaving the cluster.
+   *   <li>The table was dropped.
+   *   <li>The partition has given a part of the range away in a split.
    * </ul>
    */
   private <T> Outcome<T> read(StoredKeyRange range, Function<StoreSnapshot, T> reading) {

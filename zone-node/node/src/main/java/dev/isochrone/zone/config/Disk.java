@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param resume disk usage below which writes are accepted again
  * @param outbox the maximum size of the changes that each partition keeps for a region that is away
  * @param outboxAge the maximum age of the oldest of them. Past either limit, the partition drops
- * the changes, and the region gets a copy of all rows when it returns
+ *     the changes, and the region gets a copy of all rows when it returns
  */
 public record Disk(
     @Nullable Percentage warn,

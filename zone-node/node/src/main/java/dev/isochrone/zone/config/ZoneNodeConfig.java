@@ -54,9 +54,9 @@ public record ZoneNodeConfig(
    * new was written.
    *
    * @param close the time between two log entries that only advance the closed timestamp; this
-   * determines the lag of idle links
+   *     determines the lag of idle links
    * @param idleNotice the time between two idle notices, which are messages outside the log; this
-   * determines the staleness that reads report. Zero disables them
+   *     determines the staleness that reads report. Zero disables them
    */
   public record Intervals(Duration close, Duration idleNotice) {
     public static final Intervals DEFAULT =

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param partition the partition that is listed next
  * @param after the last record returned; empty at the start of the partition
  * @param merges how many partitions had merged, or were merging, when the listing began. A later
- * merge can move records into a partition that was already listed, so it invalidates the token
+ *     merge can move records into a partition that was already listed, so it invalidates the token
  */
 record ConflictPageToken(int partition, Optional<ConflictId> after, int merges) {
   private static final int FORMAT = 1;

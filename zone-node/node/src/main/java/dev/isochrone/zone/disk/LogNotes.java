@@ -107,7 +107,7 @@ public final class LogNotes {
    * deleted.
    *
    * @param reached the position that each replica had applied, by partition. It is kept, because
-   * the controllers still expect this disk to have reached it
+   *     the controllers still expect this disk to have reached it
    */
   public synchronized void abandon(Map<Integer, LogPosition> reached, int log) throws IOException {
     reached.forEach((partition, position) -> {

@@ -8,13 +8,13 @@ import dev.isochrone.server.encryption.Keyring;
  * them.
  *
  * @param version the version of the region's set of keys that the node has stored and unwrapped; 0
- * if it has none
+ *     if it has none
  * @param primary the number of the key with which it encrypts new data, or {@link Keyring#PLAIN} if
- * it does not encrypt
+ *     it does not encrypt
  * @param oldest its disk may have bytes under this key and later ones; {@link Keyring#PLAIN}: also
- * rows in plaintext
+ *     rows in plaintext
  * @param hasPlainRowKeys whether its disk may have the primary keys of rows, and indexed values, in
- * plaintext
+ *     plaintext
  * @param problem why it lacks newer keys, or can no longer unwrap its keys; empty if nothing failed
  */
 public record KeyState(

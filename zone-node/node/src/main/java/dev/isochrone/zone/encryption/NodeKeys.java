@@ -62,8 +62,10 @@ public final class NodeKeys implements AutoCloseable {
   private final Region region;
   private final KeyServiceConfig services;
   private final Supplier<Optional<RegionKeys>> source;
+
   /** The node's record of which data keys the files on its disk may need. */
   private final DiskKeys disk;
+
   private final Keyring keyring;
   private final ScheduledThreadPoolExecutor thread;
   private volatile Optional<RegionKeys> loaded = Optional.empty();
@@ -402,7 +404,7 @@ public final class NodeKeys implements AutoCloseable {
    * failure leaves the disk usable, like a crash, so it is only logged.
    *
    * @param makesRuns whether the rewritten stores have runs. Only runs also encrypt the <b>row
-   * keys</b>, the keys under which rows are stored; other stores encrypt only values
+   *     keys</b>, the keys under which rows are stored; other stores encrypt only values
    */
   public void rewriteIfOld(boolean makesRuns, Rewrite rewrite) throws IOException {
     int primary = keyring.primaryId();

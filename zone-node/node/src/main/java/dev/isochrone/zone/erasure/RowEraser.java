@@ -227,12 +227,12 @@ public record RowEraser(
    * would miss a row that is still on its way here. All of this must hold:
    *
    * <ul>
-   * <li>The leader is ready for writes, and can't be running on older disks.
-   * <li>It is taking no rows in a split or merge, and its log gives it the same slots as the
-   * directory.
-   * <li>It has the rows that a departing region or a relocation has handed to this region.
-   * <li>For each of the table's homes in this region, the rows have arrived completely and have not
-   * moved away. A multi-master table has no homes to check.
+   *   <li>The leader is ready for writes, and can't be running on older disks.
+   *   <li>It is taking no rows in a split or merge, and its log gives it the same slots as the
+   *       directory.
+   *   <li>It has the rows that a departing region or a relocation has handed to this region.
+   *   <li>For each of the table's homes in this region, the rows have arrived completely and have
+   *       not moved away. A multi-master table has no homes to check.
    * </ul>
    */
   public void requireAllRows(

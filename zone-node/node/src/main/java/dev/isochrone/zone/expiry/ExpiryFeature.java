@@ -214,7 +214,7 @@ public final class ExpiryFeature implements NodeFeature {
    * good, it tries each half of the rows, so that one row does not hold up the others.
    *
    * @throws RefusedException the refusal may pass, or too many transactions have timed out; the
-   * sweep of the partition then ends
+   *     sweep of the partition then ends
    */
   private void expire(TableSpec table, Map<Key, Version> rows) throws RefusedException {
     var outcome = defined.expire(table, rows, TimeLimit.in(TRANSACTION_TIMEOUT, gateway.ticker()));

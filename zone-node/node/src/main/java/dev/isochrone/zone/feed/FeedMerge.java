@@ -87,7 +87,8 @@ record FeedMerge(
             .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
     // The limit may end the page before the last due change. The reaches then end there too.
     ChangePage run =
-        ChangePage.take(all.stream().filter(isDue).iterator(), FeedPosition.END, limit, () -> false);
+        ChangePage.take(
+            all.stream().filter(isDue).iterator(), FeedPosition.END, limit, () -> false);
     endAt(reaches, run.upTo());
 
     SortedMap<Origin, FeedPosition> next = new TreeMap<>(from);

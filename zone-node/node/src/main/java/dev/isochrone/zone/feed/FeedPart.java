@@ -23,8 +23,8 @@ import java.util.TreeMap;
  * <b>token</b>, with which the consumer continues. It has a position in the changes of each region.
  *
  * @param next the row at which a {@link Replacement} continues, which lists the differences between
- * a truncated or rewritten table and its successor. Empty after its last row, and in an ordinary
- * part
+ *     a truncated or rewritten table and its successor. Empty after its last row, and in an
+ *     ordinary part
  */
 public record FeedPart(
     List<StoredChange> changes, SortedMap<Origin, Reach> reaches, Optional<ReplacedRow> next) {

@@ -46,10 +46,10 @@ import java.util.stream.Stream;
  *
  * <h2>Open tables</h2>
  *
- * <p>A table is <b>open</b> if other transactions may write its other rows during the span
- * ({@code Span.wasOpen}). If one of them writes a row at 10:03, the consumer must get that change
- * before the whole patch, although the store has it in the middle of the patch. So the feed reads
- * the span twice, in two <b>passes</b>:
+ * <p>A table is <b>open</b> if other transactions may write its other rows during the span ({@code
+ * Span.wasOpen}). If one of them writes a row at 10:03, the consumer must get that change before
+ * the whole patch, although the store has it in the middle of the patch. So the feed reads the span
+ * twice, in two <b>passes</b>:
  *
  * <pre>
  *   pass    returns                                  ends
@@ -164,17 +164,17 @@ record FeedPatches(Visibility visibility) {
    * computed without regard to patches. There are three cases:
    *
    * <ul>
-   * <li>The page ends no pass: it has stopped before the end of its pass, or no span of an open
-   * table lies ahead. The positions usually stay as they are in {@code next}. But while a patch is
-   * being written into a closed table, the page's time moves past changes that the feed holds back.
-   * Positions that moved along would skip these changes for good. So the positions are limited to
-   * {@link #lastShown}, or to the feed's start if that is later.
-   * <li>The page ends the first pass, so the feed must now read the span again for the patch. All
-   * positions go back to the start of the span, and {@code lastChange} becomes the time of the
-   * publication. Together, these two values put the token in the second pass.
-   * <li>The page ends the second pass, so the consumer has the whole patch. Each position that is
-   * still before the end of the publication's time moves up to there, which takes the token out of
-   * the second pass.
+   *   <li>The page ends no pass: it has stopped before the end of its pass, or no span of an open
+   *       table lies ahead. The positions usually stay as they are in {@code next}. But while a
+   *       patch is being written into a closed table, the page's time moves past changes that the
+   *       feed holds back. Positions that moved along would skip these changes for good. So the
+   *       positions are limited to {@link #lastShown}, or to the feed's start if that is later.
+   *   <li>The page ends the first pass, so the feed must now read the span again for the patch. All
+   *       positions go back to the start of the span, and {@code lastChange} becomes the time of
+   *       the publication. Together, these two values put the token in the second pass.
+   *   <li>The page ends the second pass, so the consumer has the whole patch. Each position that is
+   *       still before the end of the publication's time moves up to there, which takes the token
+   *       out of the second pass.
    * </ul>
    *
    * @param token the token with which the consumer has asked for the page
@@ -238,9 +238,9 @@ record FeedPatches(Visibility visibility) {
   /**
    * Whether the token is in the second pass over this span, the pass that returns the patch. A
    * token in the first pass does not count, although its positions can lie within the span too. The
-   * test recognizes the two values that {@link #advance} sets after the first pass:
-   * {@code lastChange} is the time of the publication, but a position is still before the end of
-   * that time.
+   * test recognizes the two values that {@link #advance} sets after the first pass: {@code
+   * lastChange} is the time of the publication, but a position is still before the end of that
+   * time.
    */
   private static boolean isInPatch(FeedToken token, Span span) {
     return token.lastChange().equals(span.to())

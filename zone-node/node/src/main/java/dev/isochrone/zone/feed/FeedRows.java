@@ -36,7 +36,7 @@ import java.util.Set;
  *
  * @param region the region whose replicas serve the feed
  * @param scope the consumer's choice of rows and order: a key prefix, a residency domain, a
- * <b>shard</b> (one of several equal ranges of slots), and homes to leave out
+ *     <b>shard</b> (one of several equal ranges of slots), and homes to leave out
  * @param place where the rows with the scope's prefix are stored
  * @param homes the homes of the rows; with residency by home, only those within the region's domain
  */

@@ -160,7 +160,7 @@ final class FeedTokens {
    * position, but not before the feed's start.
    *
    * @param hasSnapshot whether the consumer has read a snapshot, and so may already have rows of
-   * the added regions. Those that may have written the rows are then not safe
+   *     the added regions. Those that may have written the rows are then not safe
    */
   private static FeedToken withAllRegions(FeedToken token, FeedRows rows, boolean hasSnapshot) {
     long marginMillis = rows.table().attributes().history().toMillis() / 2;

@@ -178,7 +178,7 @@ public record Feeds(
    * Runs rounds until one has changes, is refused, or must be the last, or until the time is over.
    *
    * @param closeUpTo the time of the last change that the previous round held back. The replicas
-   * are asked to advance their closed timestamps that far, so that the change becomes due
+   *     are asked to advance their closed timestamps that far, so that the change becomes due
    */
   private CompletableFuture<Outcome<FeedPage>> read(
       FeedRequest request,
@@ -210,7 +210,7 @@ public record Feeds(
    *
    * @param heldUpTo the time of the last change that waits for another partition; MIN if none does
    * @param isLast whether the request must end even without changes. It ends at a replacement,
-   * because the caller has chosen the columns to show by the table of the request's token
+   *     because the caller has chosen the columns to show by the table of the request's token
    */
   private record Round(FeedPage page, HlcTimestamp heldUpTo, boolean isLast) {
     Round(FeedPage page, HlcTimestamp heldUpTo) {
@@ -470,11 +470,12 @@ public record Feeds(
   /**
    * Decodes and decrypts a change for the consumer. Empty for three kinds of change that the feed
    * hides:
+   *
    * <ul>
-   * <li>A version without a readable document that is no deletion, as in a row of an erased
-   * subject. Of such a row, only a deletion shows.
-   * <li>An erasure in an internal table, because the key of an index entry has the erased values.
-   * <li>The deletion of an index entry that never existed; see {@code deletesNothing}.
+   *   <li>A version without a readable document that is no deletion, as in a row of an erased
+   *       subject. Of such a row, only a deletion shows.
+   *   <li>An erasure in an internal table, because the key of an index entry has the erased values.
+   *   <li>The deletion of an index entry that never existed; see {@code deletesNothing}.
    * </ul>
    */
   private Optional<RowChange> open(StoredChange change, HlcTimestamp time, FeedRows rows)

@@ -37,7 +37,7 @@ public final class GroupStalls {
    *
    * @param upTo the time up to which the shard is read
    * @param row present while the shard reads the changes of a truncation or rewrite. These all have
-   * one time, so only the row shows progress
+   *     one time, so only the row shows progress
    */
   private record Seen(HlcTimestamp upTo, Optional<ReplacedRow> row, HlcTimestamp at) {}
 

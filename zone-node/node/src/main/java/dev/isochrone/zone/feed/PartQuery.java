@@ -21,13 +21,13 @@ import java.util.TreeSet;
  * combines the parts of all partitions into the page.
  *
  * @param layoutVersion the version of the region's layout at the asking node; a replica with
- * another version refuses
+ *     another version refuses
  * @param homeVersion the home version at the asking node; a replica with another version refuses
  * @param scope which rows the feed has, and in which order
  * @param token how far the consumer has read the changes of each region
  * @param limit applies to each region's changes separately
  * @param closeUpTo asks the partition to advance its closed timestamp if that is before this time,
- * because changes of other partitions wait for it
+ *     because changes of other partitions wait for it
  */
 public record PartQuery(
     int partition,

@@ -238,15 +238,15 @@ final class ReplicaFeed {
    * the order of the conditions:
    *
    * <ul>
-   * <li>Its log has lost changes, or has just started and asks its peers whether it has.
-   * <li>It is a follower, and its disks may lack writes that another region has. A leader goes on,
-   * with MIN as its own frontier.
-   * <li>It is the child of a split, and still copies its rows.
-   * <li>It has other slots than the layout says, as in a split or merge.
-   * <li>The directory is older than a freeze that the log has made or heard of.
-   * <li>Its log has not reached the removal of a region, whose last changes may be missing.
-   * <li>The table is dropped.
-   * <li>It may lack rows that a departure or relocation hands over to this region.
+   *   <li>Its log has lost changes, or has just started and asks its peers whether it has.
+   *   <li>It is a follower, and its disks may lack writes that another region has. A leader goes
+   *       on, with MIN as its own frontier.
+   *   <li>It is the child of a split, and still copies its rows.
+   *   <li>It has other slots than the layout says, as in a split or merge.
+   *   <li>The directory is older than a freeze that the log has made or heard of.
+   *   <li>Its log has not reached the removal of a region, whose last changes may be missing.
+   *   <li>The table is dropped.
+   *   <li>It may lack rows that a departure or relocation hands over to this region.
    * </ul>
    */
   private void requireSettled(PartitionMetadata state) throws RefusedException {
@@ -270,13 +270,13 @@ final class ReplicaFeed {
    * <p>The heir ends the feed if all of this holds:
    *
    * <ul>
-   * <li>The token is from before the failover, so no earlier page has made this check.
-   * <li>The consumer may have read the failed region beyond the heir's frontier, and so may have
-   * changes that the heir lacks.
-   * <li>The token does not note that region as safe, which means that its loss takes away nothing
-   * that the consumer has read.
-   * <li>The table is no queue of notifications. A consumer that only listens for notifications may
-   * continue.
+   *   <li>The token is from before the failover, so no earlier page has made this check.
+   *   <li>The consumer may have read the failed region beyond the heir's frontier, and so may have
+   *       changes that the heir lacks.
+   *   <li>The token does not note that region as safe, which means that its loss takes away nothing
+   *       that the consumer has read.
+   *   <li>The table is no queue of notifications. A consumer that only listens for notifications
+   *       may continue.
    * </ul>
    */
   private void requireNothingLost() throws RefusedException {

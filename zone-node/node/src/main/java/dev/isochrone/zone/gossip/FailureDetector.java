@@ -55,21 +55,24 @@ public final class FailureDetector {
    * A probe without an answer so far.
    *
    * @param suspicion the rumour to spread if no answer comes. It names the target's incarnation at
-   * the time of the probe, so a refutation meanwhile makes it void
+   *     the time of the probe, so a refutation meanwhile makes it void
    */
   private record Unanswered(int ticks, Rumour suspicion) {}
 
   private final NodeId self;
   private final Rumours rumours;
   private final Map<NodeId, Unanswered> unanswered = new TreeMap<>();
+
   /** The nodes that are still to be probed in this round, one in each tick. */
   private final Deque<NodeId> round = new ArrayDeque<>();
+
   private Set<NodeId> members = Set.of();
 
   /** The other members, from this node's successor on, in the order of each ring. */
   private List<List<NodeId>> rings = List.of();
 
   private int rounds;
+
   /** Rotates the choice of helpers. */
   private int helped;
 

@@ -27,10 +27,13 @@ final class Rumours {
 
   private final NodeId self;
   private final SortedMap<NodeId, Rumour> newest = new TreeMap<>();
+
   /** For each node whose rumour is being spread, how many more messages shall carry it. */
   private final Map<NodeId, Integer> sendsLeft = new TreeMap<>();
+
   /** In how many messages this node passes a new rumour on. */
   private int sends = 1;
+
   /** Rotates through the suspected nodes, one of which each message repeats. */
   private int reminders;
 
@@ -81,11 +84,12 @@ final class Rumours {
 
   /**
    * Chooses the rumours for a message, and counts them as sent:
+   *
    * <ul>
-   * <li>a suspicion of the receiver, so that the receiver can refute it;
-   * <li>the rumours that were sent least often;
-   * <li>one of the present suspicions, in turn, in case the receiver has missed it, or this node
-   * has missed its refutation.
+   *   <li>a suspicion of the receiver, so that the receiver can refute it;
+   *   <li>the rumours that were sent least often;
+   *   <li>one of the present suspicions, in turn, in case the receiver has missed it, or this node
+   *       has missed its refutation.
    * </ul>
    */
   List<Rumour> forMessageTo(NodeId receiver) {

@@ -27,7 +27,7 @@ public interface ControllerLink extends ServersService.Controllers {
    *
    * @param logs by partition, the last entry that is committed and on the node's disk
    * @param answering the other nodes that this node knows to be running, for example the followers
-   * that answer in the groups that it leads
+   *     that answer in the groups that it leads
    * @param logsMax how many logs the node's heap has room for
    */
   record Report(SortedMap<Integer, LogPosition> logs, Set<NodeId> answering, long logsMax) {}

@@ -23,8 +23,8 @@ public sealed interface Permission {
    * A method with one request.
    *
    * @param demands says what a request needs from its caller: one <b>demand</b> or more, each of
-   * which names actions that must be permitted on a target. All have the same level in the audit
-   * log
+   *     which names actions that must be permitted on a target. All have the same level in the
+   *     audit log
    * @param filter removes what the caller may not see from each answer
    */
   record OfRequest<Q, A>(BiFunction<RowDemands, Q, List<Demand>> demands, Filter<A> filter)

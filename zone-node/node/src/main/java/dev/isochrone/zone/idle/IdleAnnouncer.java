@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  *
  * @param interval the time between two calls of {@link #announce}
  * @param notices takes one notice per Raft log, which several partitions can share. Called on any
- * thread; must not block
+ *     thread; must not block
  */
 public record IdleAnnouncer(
     Origin origin, HybridClock clock, Duration interval, Consumer<IdleNotice> notices) {

@@ -71,7 +71,7 @@ public record LocalPartitionDelivery(
    *
    * @param promise the time up to which no failover of the origin will revert its versions here
    * @param hasRestarted whether the replica was opened at a later time than its frontier of the
-   * origin, so that its disk may be an older one
+   *     origin, so that its disk may be an older one
    */
   private record Progress(
       SortedMap<OriginPartition, Cursor> cursors, HlcTimestamp promise, boolean hasRestarted) {

@@ -14,14 +14,15 @@ import java.util.List;
 /**
  * Compares two states of a partition, and describes for the server's log what has happened in
  * between. Drills kill servers when these lines appear. Pure. It reports three things:
+ *
  * <ul>
- * <li>A <b>copy of all rows</b>. A peer that is new or too far behind lacks changes that the outbox
- * no longer has, so the partition adds each of its rows to the outbox.
- * <li>The freezes of home versions, by which homes move: the partition's own, and those that have
- * arrived from peers.
- * <li>The <b>departure</b> of a region from the cluster. The partition <b>seals</b> a lost or
- * removed region, that is, takes nothing more from it. Then it <b>relays</b> that region's latest
- * versions through its own outbox, because other regions may lack them.
+ *   <li>A <b>copy of all rows</b>. A peer that is new or too far behind lacks changes that the
+ *       outbox no longer has, so the partition adds each of its rows to the outbox.
+ *   <li>The freezes of home versions, by which homes move: the partition's own, and those that have
+ *       arrived from peers.
+ *   <li>The <b>departure</b> of a region from the cluster. The partition <b>seals</b> a lost or
+ *       removed region, that is, takes nothing more from it. Then it <b>relays</b> that region's
+ *       latest versions through its own outbox, because other regions may lack them.
  * </ul>
  */
 final class PartitionEvents {

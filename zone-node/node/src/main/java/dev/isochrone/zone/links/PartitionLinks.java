@@ -75,11 +75,11 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    * What the links of all partitions of a node share.
    *
    * @param outboxLimits what the outboxes keep for peers that are away; empty while nothing may be
-   * dropped, because servers of the first release can't read what follows
+   *     dropped, because servers of the first release can't read what follows
    * @param deletionsKept how long regions remember deletions; zero for no limit. It is empty below
-   * format level 3, and then no lost rows are restored, and no late writes are corrected
+   *     format level 3, and then no lost rows are restored, and no late writes are corrected
    * @param lostRows reads rows from other regions, for a partition that runs on older disks, and
-   * for the search for late writes
+   *     for the search for late writes
    * @param losses tells the controllers that the partition has lost or given up changes
    */
   public record Context(
@@ -98,7 +98,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    * Work that puts rows into the outbox.
    *
    * @param givesWay whether the work pauses in favour of requests; false if a departure waits for
-   * it
+   *     it
    * @param next proposes a step, like {@link PeerCopier#next}
    */
   private record CopyTask(

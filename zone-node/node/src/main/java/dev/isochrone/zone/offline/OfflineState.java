@@ -77,7 +77,7 @@ public final class OfflineState implements AutoCloseable {
    * The files of a replica, for a process other than its node.
    *
    * @param mayHaveRuns whether a store of an earlier release may move its rows into runs. A store
-   * that already has runs keeps them in any case
+   *     that already has runs keeps them in any case
    */
   static ReplicaFiles filesOf(Path replica, Keyring keys, boolean mayHaveRuns) {
     return new ReplicaFiles(

@@ -47,7 +47,7 @@ public record LocalRowReader(RowSealer sealer) {
    * @param version the greatest version of the row; empty if it was never written
    * @param document empty if the row is absent or deleted, or has siblings
    * @param context only for multi-master rows: names the versions that the reader has seen, so that
-   * its next write replaces exactly these
+   *     its next write replaces exactly these
    */
   public record RowContent(
       Optional<Version> version,
@@ -103,8 +103,8 @@ public record LocalRowReader(RowSealer sealer) {
    * region that was failed over can receive such versions before its directory shows the failover.
    *
    * @param hiddenAfter present while a staged commit is writing a patch into the table, row by row.
-   * No read may see a part of a patch, so the read then gets the row from history, without that
-   * patch
+   *     No read may see a part of a patch, so the read then gets the row from history, without that
+   *     patch
    */
   Outcome<RowContent> readAtHome(
       LocatedRow row, PartitionReplica leader, Optional<ReadTime> hiddenAfter) {

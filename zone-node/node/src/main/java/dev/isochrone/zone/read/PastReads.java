@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * on an executor. Thread-safe; never blocks. No future that it returns completes exceptionally.
  *
  * @param moments tells the span of moments that a replica can serve, from its floor to its safe
- * time
+ *     time
  * @param sealer decrypts the rows of subjects
  */
 record PastReads(

@@ -66,13 +66,16 @@ public final class RowReads {
   private final Answers answers;
   private final TrafficMeter traffic;
   private final ResponseBatch responseBatch;
+
   /**
    * Checks the region lease after a read at the home, so that a region that may have been failed
    * over answers nothing.
    */
   private final FencedAnswers fenced;
+
   /** Refuses reads while this region has not yet received its first copy of the rows. */
   private final FirstCopy firstCopy;
+
   private final LocalRowReader rows;
   private final FollowerReads followerReads;
   private final RegionReads regionReads;

@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  * which therefore have the same nodes. No rows are copied:
  *
  * <ol>
- * <li>The leader {@code propose}s an entry that names the partitions that leave.
- * <li>Each member applies the entry, and notes in {@link LogNotes} that they have left.
- * <li>Once their stores are flushed, each member lets them {@code follow} the next log. It founds
- * that log's Raft group with the same members.
+ *   <li>The leader {@code propose}s an entry that names the partitions that leave.
+ *   <li>Each member applies the entry, and notes in {@link LogNotes} that they have left.
+ *   <li>Once their stores are flushed, each member lets them {@code follow} the next log. It founds
+ *       that log's Raft group with the same members.
  * </ol>
  *
  * <p>An <b>unborn</b> partition is the child of a split that has not got its first state from its
@@ -82,11 +82,12 @@ final class LogDivision {
   /**
    * Proposes that partitions leave a log that this node leads. The caller tries again later,
    * because this method does nothing in three cases:
+   *
    * <ul>
-   * <li>The partitions have left already, and only wait to {@code follow} the next log.
-   * <li>An earlier proposal is pending.
-   * <li>The log's members are changing, or are not those that the directory lists. They must be
-   * those, because they become the founding members of the next group.
+   *   <li>The partitions have left already, and only wait to {@code follow} the next log.
+   *   <li>An earlier proposal is pending.
+   *   <li>The log's members are changing, or are not those that the directory lists. They must be
+   *       those, because they become the founding members of the next group.
    * </ul>
    */
   void propose(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions) {

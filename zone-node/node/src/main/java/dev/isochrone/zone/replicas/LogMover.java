@@ -58,10 +58,11 @@ import org.slf4j.LoggerFactory;
  * <p>A <b>move</b> gives a log other nodes. Its <b>target</b> is the nodes that shall store the
  * log, and its <b>hosts</b> are all nodes that may be members until the move ends. For example, a
  * log moves from {a, b, c} to {a, b, d}:
+ *
  * <ol>
- * <li>Node d finds itself among the hosts, and opens the log.
- * <li>The leader adds d to the Raft group, removes c, and reports the end to the controllers.
- * <li>Node c is no host any more. It deletes its files once the group confirms that it has left.
+ *   <li>Node d finds itself among the hosts, and opens the log.
+ *   <li>The leader adds d to the Raft group, removes c, and reports the end to the controllers.
+ *   <li>Node c is no host any more. It deletes its files once the group confirms that it has left.
  * </ol>
  *
  * <p>The mover polls, and derives each step from the directory and the logs, so steps may be
@@ -238,18 +239,18 @@ public final class LogMover implements AutoCloseable {
    * Takes the next step for one log. The first case that applies wins:
    *
    * <ol>
-   * <li>The Raft group has dismissed this member, which belongs to the target: close the log.
-   * <li>A split's child can't join the running log: close the log, so that a later poll opens it
-   * together with the child.
-   * <li>Some partitions have left the log in a division, and their stores durably have all entries
-   * up to there: they continue in their next log.
-   * <li>Some partitions have yet to leave: advance the division.
-   * <li>This node is a host, and has not opened the log: open it.
-   * <li>This node is no host, but still has the log: leave it.
-   * <li>The log has orphans: fetch their states, and then close the log, because opening it again
-   * installs them.
-   * <li>This node leads the log, which shall move: lead the move, unless a split or merge needs the
-   * log on its present nodes.
+   *   <li>The Raft group has dismissed this member, which belongs to the target: close the log.
+   *   <li>A split's child can't join the running log: close the log, so that a later poll opens it
+   *       together with the child.
+   *   <li>Some partitions have left the log in a division, and their stores durably have all
+   *       entries up to there: they continue in their next log.
+   *   <li>Some partitions have yet to leave: advance the division.
+   *   <li>This node is a host, and has not opened the log: open it.
+   *   <li>This node is no host, but still has the log: leave it.
+   *   <li>The log has orphans: fetch their states, and then close the log, because opening it again
+   *       installs them.
+   *   <li>This node leads the log, which shall move: lead the move, unless a split or merge needs
+   *       the log on its present nodes.
    * </ol>
    */
   private void run(RegionEntry region, int log) throws IOException {

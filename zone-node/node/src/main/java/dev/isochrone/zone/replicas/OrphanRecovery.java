@@ -43,7 +43,7 @@ final class OrphanRecovery {
    * instead, so that a later attempt has a leader to ask.
    *
    * @return whether the state of at least one orphan is now on the disk. The caller then closes the
-   * log, and opening it again installs the state
+   *     log, and opening it again installs the state
    */
   boolean tryFetch(int log, List<Integer> orphans, Group<?> group) throws IOException {
     if (group.isLeader() && group.members().size() == 1) {

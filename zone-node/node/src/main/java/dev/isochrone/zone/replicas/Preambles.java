@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * @param region the region as of the node's start; its origin never changes
  * @param newest supplies the region's newest layout and moves
  * @param formatLevel empty without controllers. An operator can then use the id of a removed table
- * again, so the preamble does not declare any ids as dropped
+ *     again, so the preamble does not declare any ids as dropped
  */
 public record Preambles(
     RegionEntry region, Supplier<RegionEntry> newest, Optional<IntSupplier> formatLevel) {
@@ -37,17 +37,18 @@ public record Preambles(
 
   /**
    * Builds a partition's preamble. Beside the identity, the peers and the rules, it has, in order:
+   *
    * <ul>
-   * <li>the last table id. A table up to this id that has no rule was dropped; 0 declares no table
-   * as dropped;
-   * <li>the departures of regions, and the home versions, of which the log must freeze the current
-   * one;
-   * <li>the home version of this region's open failover, or 0 if it has none;
-   * <li>the steps of splits and merges that the directory expects of the partition;
-   * <li>the regions that are failed over;
-   * <li>whether peers must confirm after a start that the log's disks are not older ones;
-   * <li>the peers for which such a start waits. A peer stops to count with its failover, and counts
-   * again shortly before that ends.
+   *   <li>the last table id. A table up to this id that has no rule was dropped; 0 declares no
+   *       table as dropped;
+   *   <li>the departures of regions, and the home versions, of which the log must freeze the
+   *       current one;
+   *   <li>the home version of this region's open failover, or 0 if it has none;
+   *   <li>the steps of splits and merges that the directory expects of the partition;
+   *   <li>the regions that are failed over;
+   *   <li>whether peers must confirm after a start that the log's disks are not older ones;
+   *   <li>the peers for which such a start waits. A peer stops to count with its failover, and
+   *       counts again shortly before that ends.
    * </ul>
    */
   public LogPreamble of(int partition, Directory directory) {

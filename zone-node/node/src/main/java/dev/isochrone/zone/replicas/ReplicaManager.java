@@ -108,6 +108,7 @@ public final class ReplicaManager implements LocalReplicas {
   private final PartitionLogs logs;
   private final ReplicaStores stores;
   private final ReplicaLimits limits;
+
   /**
    * Derives from the directory what each partition's log must contain before it takes writes: its
    * identity, its peers and the routing rules of the tables.
@@ -119,6 +120,7 @@ public final class ReplicaManager implements LocalReplicas {
 
   /** Slows the polling of the thread {@code copies} down while it finds no work. */
   private final QuietWait quietCopies = new QuietWait();
+
   private final Optional<RetentionThread> retention;
   private final Map<Integer, OpenReplica> openReplicas = new ConcurrentHashMap<>();
 

@@ -41,7 +41,7 @@ public final class ReplicasFeature implements NodeFeature {
    * Creates the feature.
    *
    * @param answering supplies further nodes that have answered this one since the last report to
-   * the controllers
+   *     the controllers
    */
   public ReplicasFeature(NodeParts node, ReplicaManager replicas, Supplier<Set<NodeId>> answering) {
     this.answering = answering;

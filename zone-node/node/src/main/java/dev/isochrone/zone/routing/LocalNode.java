@@ -10,9 +10,9 @@ import java.util.function.Supplier;
  *
  * @param currentRegion the region as the node knows it now
  * @param fence refuses writes and strong reads of rows that a failover may have taken from the
- * region
+ *     region
  * @param sealer encrypts the rows of subjects before they reach a log, and decrypts them for
- * readers
+ *     readers
  */
 public record LocalNode(
     NodeId node,

@@ -84,14 +84,15 @@ public record LocatedRow(
    * then moves to us-east, the client's next attempt would be applied a second time there.
    *
    * <p>The write passes in four cases:
+   *
    * <ul>
-   * <li>The caller has determined the home itself ({@code routedBy}), so no node has chosen another
-   * home for an earlier attempt.
-   * <li>The write has no session.
-   * <li>The row has no former home.
-   * <li>The session was opened after the move, even if its clock was ahead. The replica's {@code
-   * lastFreeze} stands for the time of the move, because it is after all writes that the replica
-   * has got from former homes.
+   *   <li>The caller has determined the home itself ({@code routedBy}), so no node has chosen
+   *       another home for an earlier attempt.
+   *   <li>The write has no session.
+   *   <li>The row has no former home.
+   *   <li>The session was opened after the move, even if its clock was ahead. The replica's {@code
+   *       lastFreeze} stands for the time of the move, because it is after all writes that the
+   *       replica has got from former homes.
    * </ul>
    *
    * @param offsetMax how far the clock that dated the session can be ahead

@@ -132,7 +132,7 @@ public final class ReplicaStaleness {
    * freeze has moved to another region.
    *
    * @param confirmed the replica is the leader, has confirmed that it still leads, and may serve
-   * the row if this is its home
+   *     the row if this is its home
    */
   public Optional<Duration> staleness(LocatedRow row, PartitionReplica replica, boolean confirmed) {
     if (confirmed && row.isHomed() && row.home().region().equals(localRegion)) {

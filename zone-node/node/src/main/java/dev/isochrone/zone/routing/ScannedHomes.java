@@ -223,11 +223,11 @@ public final class ScannedHomes {
    * tables need all of this:
    *
    * <ul>
-   * <li>They have the same rule. Two rules by region column count as the same, whatever their
-   * columns are called.
-   * <li>Their partition keys have the same types, so that equal keys get the same slot.
-   * <li>The columns of their rules are at the same positions of their keys.
-   * <li>They have moved alike.
+   *   <li>They have the same rule. Two rules by region column count as the same, whatever their
+   *       columns are called.
+   *   <li>Their partition keys have the same types, so that equal keys get the same slot.
+   *   <li>The columns of their rules are at the same positions of their keys.
+   *   <li>They have moved alike.
    * </ul>
    */
   public static boolean areColocated(Directory directory, TableSpec first, TableSpec second) {

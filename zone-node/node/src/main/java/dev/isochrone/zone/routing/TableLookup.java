@@ -27,7 +27,7 @@ public final class TableLookup {
    *
    * @param self the region of this node, which serves no table after its removal
    * @param routedBy what the caller's directory says about the table, such as its id and schema
-   * version; 0 stands for unknown
+   *     version; 0 stands for unknown
    */
   public static Outcome<TableSpec> find(
       Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
@@ -38,8 +38,8 @@ public final class TableLookup {
    * Finds the table of a scan or feed.
    *
    * @param isAsStored whether the caller reads documents as they are stored, as a backup does. A
-   * backup reads all tables, so this also accepts a table with {@code PARTITION BY}, which has no
-   * rows of its own
+   *     backup reads all tables, so this also accepts a table with {@code PARTITION BY}, which has
+   *     no rows of its own
    */
   public static Outcome<TableSpec> find(
       Directory directory,

@@ -29,7 +29,7 @@ import java.util.Optional;
  *
  * @param directory the one in which the rows were located
  * @param place the stored keys of the whole range, and its home and slot if it lies within one
- * partition key
+ *     partition key
  * @param segment the stretch of slots, within one partition of this region, that the scan reads now
  */
 record LocatedScan(

@@ -43,7 +43,7 @@ public final class RowCursor {
    * What cursors read, while the snapshot is open.
    *
    * @param times the time as of which to read, by the id of the table. The snapshot must have all
-   * versions up to that time
+   *     versions up to that time
    * @param showsTombstones whether tombstones count as rows, as transactions of 0.3.0 expect
    */
   public record Source(
@@ -63,11 +63,13 @@ public final class RowCursor {
   private final Source source;
   private final ReadTime time;
   private final RowHistory.Reader history;
+
   /**
    * Reads a row as it was before a staged commit began to write its patch. A read needs that if it
    * must not see that patch, because the patch appears only later, all at once.
    */
   private final RowHistory.Reader beforePatch;
+
   private final Filter filter;
 
   /**
@@ -77,10 +79,13 @@ public final class RowCursor {
   private final boolean isPastOfCopy;
 
   private final PeekingIterator<KeyedRow> stored;
+
   /** Sums up the tombstones in the ranges that {@code stored} has skipped. */
   private final Supplier<Tombstones> skipped;
+
   /** Sums up the tombstones for which {@code row} has returned null. */
   private Tombstones hidden = Tombstones.NONE;
+
   private @Nullable StoredKey last;
 
   public RowCursor(Source source, StoredKeyRange range, Filter filter) {

@@ -62,13 +62,16 @@ public final class Scan implements AutoCloseable {
   private final Runnable onClose;
   private volatile OpenSegment segment;
   private RowCursor rows;
+
   /**
    * The deletions that the scan has passed in earlier segments, which the session must count as
    * seen.
    */
   private Tombstones ofEarlierSegments = Tombstones.NONE;
+
   /** Whether a page has been returned since the present segment was opened. */
   private boolean isPositionReported;
+
   private long remainingRows;
   private boolean isFinished;
   private boolean isClosed;
@@ -108,14 +111,14 @@ public final class Scan implements AutoCloseable {
    *
    * @param isHomed whether each row has a single version; false for a multi-master table
    * @param order present for a scan in the order of keys. Another node may merge the rows of all
-   * partitions for such a scan. It then asks for one <b>part</b> at a time: one page of one
-   * partition
+   *     partitions for such a scan. It then asks for one <b>part</b> at a time: one page of one
+   *     partition
    * @param moment the time as of which to read; empty for the present
    * @param rowsMax maximum number of rows; {@link Long#MAX_VALUE} for all
    * @param pageLimits limits the size of pages
    * @param sealer decrypts the documents of subjects
    * @param isSkipped whether a row is an unwanted chunk of a large value, or in the store only
-   * because of a relocation
+   *     because of a relocation
    */
   record Params(
       int tableId,

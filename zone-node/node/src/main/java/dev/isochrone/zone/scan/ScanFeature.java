@@ -9,7 +9,7 @@ import dev.isochrone.zone.feature.NodeTasks;
  * while they read from it.
  *
  * @param limitMemory ends the oldest scans if together they keep too many flushed memtables in
- * memory, and divides the remaining memory among the replicas
+ *     memory, and divides the remaining memory among the replicas
  */
 public record ScanFeature(ScanManager scans, Runnable limitMemory) implements NodeFeature {
   @Override

@@ -62,8 +62,10 @@ public final class ScanManager implements AutoCloseable {
   private final ScanLimits limits;
   private final ScanRouter router;
   private final ScanRedirects redirects;
+
   /** A scan holds one from {@code open} until it is closed or has failed to open. */
   private final Semaphore scanPermits;
+
   private final Semaphore taskPermits = new Semaphore(OTHER_TASKS_MAX);
   private final ThreadPoolExecutor executor;
   private final Map<OpenScan, Scan> openScans = new ConcurrentHashMap<>();

@@ -156,12 +156,13 @@ final class ScanRouter {
   /**
    * The local replica that may serve the scan; the refusal names another node or region that can.
    * After the checks of the request and the region, the read level decides:
+   *
    * <ul>
-   * <li>A strong, leased or region-strong scan needs the leader, which must then be confirmed.
-   * <li>Any other scan needs a replica with a complete copy: it must have received the first copy
-   * of the rows, and the table's last load.
-   * <li>For a scan with a bound of staleness or with a session, that replica must also be fresh
-   * enough. A scan of the past is instead checked against its moment, in {@code open}.
+   *   <li>A strong, leased or region-strong scan needs the leader, which must then be confirmed.
+   *   <li>Any other scan needs a replica with a complete copy: it must have received the first copy
+   *       of the rows, and the table's last load.
+   *   <li>For a scan with a bound of staleness or with a session, that replica must also be fresh
+   *       enough. A scan of the past is instead checked against its moment, in {@code open}.
    * </ul>
    */
   Outcome<ServingReplica> chooseReplica(LocatedScan scan) {
@@ -208,7 +209,7 @@ final class ScanRouter {
    * Serves from this replica, or redirects if there is none.
    *
    * @param confirmed whether the replica must be the leader. Its leadership is not confirmed yet;
-   * the result only says that this is required
+   *     the result only says that this is required
    */
   private Outcome<ServingReplica> serve(
       LocatedScan scan, Optional<PartitionReplica> replica, boolean confirmed) {

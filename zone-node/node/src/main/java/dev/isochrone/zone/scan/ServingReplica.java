@@ -7,7 +7,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
  * partition.
  *
  * @param isConfirmationRequired whether a majority must first confirm that the replica still leads.
- * A strong scan needs that, and so does a scan whose bound of staleness the replica meets only as a
- * confirmed leader
+ *     A strong scan needs that, and so does a scan whose bound of staleness the replica meets only
+ *     as a confirmed leader
  */
 record ServingReplica(PartitionReplica replica, boolean isConfirmationRequired) {}

@@ -57,11 +57,13 @@ public final class Transactions {
   private final Coordinator coordinator;
   private final Recovery recovery;
   private final Cuts cuts;
+
   /**
    * Restores the row locks of a new leader from the transactions' nodes, because these locks are
    * only in memory.
    */
   private final LockRecovery lockRecovery;
+
   private final LongAdder rowGets = new LongAdder();
   private final LongAdder scans = new LongAdder();
   private volatile @Nullable FragmentServer fragments;

@@ -49,6 +49,7 @@ public final class ReplicatedWrites {
 
   private final IntSupplier formatLevel;
   private final LockQueue locks;
+
   /**
    * The memory of unanswered writes with the concern {@code home}, which wait only for the local
    * log.
@@ -65,7 +66,7 @@ public final class ReplicatedWrites {
    * Creates the writer of a node.
    *
    * @param bytesMax the limit for unanswered writes with the concern {@code home}, and a second one
-   * of the same size for all other writes
+   *     of the same size for all other writes
    */
   ReplicatedWrites(
       Region region,
@@ -266,14 +267,14 @@ public final class ReplicatedWrites {
    * cases that applies decides:
    *
    * <ul>
-   * <li>A relocation still copies the rows, and no departure is pending, which would make it give
-   * up. The result is the holders in the new placement.
-   * <li>The table's rule has changed since the row was routed, so a relocation has switched to its
-   * new placement. The result is the holders by the new rule, or all homes of the table if that
-   * rule gives the row no home.
-   * <li>A region departs or has departed, and the table has copies in only some regions, so other
-   * regions may get its copies. The result is this region, and the regions that hold its rows after
-   * the departures.
+   *   <li>A relocation still copies the rows, and no departure is pending, which would make it give
+   *       up. The result is the holders in the new placement.
+   *   <li>The table's rule has changed since the row was routed, so a relocation has switched to
+   *       its new placement. The result is the holders by the new rule, or all homes of the table
+   *       if that rule gives the row no home.
+   *   <li>A region departs or has departed, and the table has copies in only some regions, so other
+   *       regions may get its copies. The result is this region, and the regions that hold its rows
+   *       after the departures.
    * </ul>
    */
   private Set<Region> nextHolders(Directory current, LocatedRow row) {

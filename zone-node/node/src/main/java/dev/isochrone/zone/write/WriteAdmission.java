@@ -38,9 +38,9 @@ import java.util.Set;
  * this order, and the first refusal counts:
  *
  * <ol>
- * <li>{@link #checkRows}, for the rows of one command;
- * <li>{@link #checkRouting}, on each node that the write passes;
- * <li>{@link #checkAtHome} or {@link #checkAtFormerHome}, on the leader.
+ *   <li>{@link #checkRows}, for the rows of one command;
+ *   <li>{@link #checkRouting}, on each node that the write passes;
+ *   <li>{@link #checkAtHome} or {@link #checkAtFormerHome}, on the leader.
  * </ol>
  *
  * <p>A refusal is certain, because nothing was proposed. Admission promises nothing: apply checks

@@ -40,6 +40,7 @@ final class BatchSender {
 
   private final StoreContext context;
   private final Waiter waiter;
+
   /** The SQL session's token, which each answered write advances. */
   private final AtomicReference<SessionToken> seen;
 
@@ -48,16 +49,20 @@ final class BatchSender {
 
   private final Queue<Sent> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
+
   /** The write concern of the next batches. It falls to {@code HOME} once a batch has missed it. */
   private WriteConcern concern;
+
   /**
    * Whether any part of the commit may have taken effect, including its changes of other tables.
    */
   private boolean mayHaveWritten;
+
   /**
    * The first refusal that has failed a batch for good. No further batch of the commit is begun.
    */
   private Optional<Refusal> failure = Optional.empty();
+
   /**
    * Present if a batch was written, but in too few regions. The other batches are still written,
    * and {@code send} throws this at its end.

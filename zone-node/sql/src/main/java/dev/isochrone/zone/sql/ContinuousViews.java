@@ -95,8 +95,10 @@ public final class ContinuousViews implements AutoCloseable {
             engine.newWorkspace(store, ContinuousViews.this::checkOpen),
             engine.ticker(),
             ContinuousViews.this::checkOpen);
+
     /** True while a step is queued or runs, and for good once the task has ended. */
     private final AtomicBoolean isRunning = new AtomicBoolean();
+
     /**
      * The name under which failures are reported to {@code stalls}, and so to {@code isochrone
      * status}.

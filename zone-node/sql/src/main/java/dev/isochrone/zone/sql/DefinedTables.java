@@ -72,6 +72,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   private final NodeStores stores;
   private final StoreContext context;
   private final Engine engine;
+
   /** The node itself as a caller, under whose rights expired rows are deleted. */
   private final Caller node;
 
@@ -195,8 +196,10 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                   + table.label()
                   + " have a home, so they take no causal context, and a patch can only set columns")
           .asException();
-    } else if (request.rows().stream().anyMatch(row -> row.condition() == Condition.Present.PRESENT)) {
-      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "the condition present needs a multi-master table")
+    } else if (request.rows().stream()
+        .anyMatch(row -> row.condition() == Condition.Present.PRESENT)) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED, "the condition present needs a multi-master table")
           .asException();
     }
   }
@@ -321,8 +324,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
      * Translates the caller's document to the table's present columns; empty for a deletion.
      *
      * @param present reads the stored row. That is needed only for a caller who names stored
-     * fields: it may write back the unchanged value of a dropped or ambiguous field, but may not
-     * change that value
+     *     fields: it may write back the unchanged value of a dropped or ambiguous field, but may
+     *     not change that value
      */
     Optional<Document> resolve(
         ColumnView view, Key key, Optional<Document> given, Supplier<Optional<Document>> present)

@@ -25,10 +25,10 @@ public interface DirectoryChanges {
    * them.
    *
    * @param table for a replacement or a patch, it has the id of the table that is replaced or
-   * patched. For a new table, it has a first id from {@code reserveTableId}. A patch gets the key
-   * and the placement of its table
+   *     patched. For a new table, it has a first id from {@code reserveTableId}. A patch gets the
+   *     key and the placement of its table
    * @param lockHolder for a patch whose table stays open to other writers, the encoded id of the
-   * transaction whose row locks the hidden table stores; otherwise empty
+   *     transaction whose row locks the hidden table stores; otherwise empty
    */
   record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
     public Hidden(TableSpec table, LoadState.Role role) {
@@ -70,7 +70,7 @@ public interface DirectoryChanges {
      * id. So the replacement needs other tokens.
      *
      * @param tokens maps the token of each moved key or value in the old table to its token in the
-     * replacement
+     *     replacement
      */
     void inherit(TableSpec hidden, Map<Bytes, Bytes> tokens);
 
@@ -83,7 +83,7 @@ public interface DirectoryChanges {
      *
      * @param applyPatches writes every row of every patch; runs again after a failover or an error
      * @return false if tables have changed since the state on which the change is based; the caller
-     * may try again with a newer one
+     *     may try again with a newer one
      */
     boolean commit(TableChange change, Runnable applyPatches);
 

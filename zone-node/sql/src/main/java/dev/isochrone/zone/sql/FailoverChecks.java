@@ -69,8 +69,10 @@ public final class FailoverChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverChecks.class);
 
   private static final String FILE = "unverified-tables";
+
   /** The name of the upgrade from 0.4.0 in the text of {@code listEvents}. */
   private static final String UPGRADE = "level-5";
+
   private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
 
   // The pause between two checks of a table, as a multiple of the last one's duration.
@@ -89,6 +91,7 @@ public final class FailoverChecks implements AutoCloseable {
 
   // Only the thread uses these. The map has each table's next check, by its first id.
   private final Map<Integer, TimeLimit> unverified = new TreeMap<>();
+
   /**
    * The text of {@code listEvents} for which {@code unverified} was filled. Only the thread uses
    * it.

@@ -47,8 +47,10 @@ final class LocalCopies implements Snapshot {
 
   private final StoreContext context;
   private final Moments moments;
+
   /** Does the transaction's reads of the copies, and keeps the chosen moment. */
   private final PlainRows plain;
+
   private final ReadLevel level;
   private final boolean isSingleStatement;
 

@@ -47,10 +47,13 @@ final class LockAttempt {
   private final Duration timeout;
   private final long startNanos;
   private Waiter waiter;
+
   /** Whether the {@code blockers} hold the lock, instead of only being ahead in the queue. */
   private boolean areHolders;
+
   /** The request's place in the queue; earlier times come first. */
   private HlcTimestamp since;
+
   private List<TransactionId> blockers = List.of();
 
   /** A timeout of zero means no limit. */

@@ -32,7 +32,7 @@ public interface LostRecords {
    * @param heir the region whose version has won; empty from a server of 0.4.0
    * @param id empty if the row's key must not enter this region
    * @param previous the time of the lost version that this one had replaced; 0 if that version was
-   * not lost
+   *     not lost
    */
   record Entry(
       String transaction,

@@ -147,8 +147,9 @@ public final class LostTransactions {
           context.node().controllers().hasControllers()
               ? "servers of 0.3.0 know no lost transactions; run 'isochrone upgrade finalize'"
               : "a cluster without controllers has no failovers, and so no lost transactions");
-    // The schema must have the same tables as `directory`. They were read one after the other, and
-    // DDL may have come between.
+      // The schema must have the same tables as `directory`. They were read one after the other,
+      // and
+      // DDL may have come between.
     } else if (!directory.sqlTables().inUseById().values().equals(schema.stored().all())) {
       throw SqlErrors.of(Refusals.OTHER_DIRECTORY);
     }

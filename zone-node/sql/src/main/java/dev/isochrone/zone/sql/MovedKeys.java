@@ -29,6 +29,7 @@ final class MovedKeys {
   private final HomeOverrides homes;
   private final TableSpec old;
   private final TableSpec hidden;
+
   /** The moves that were found: for a token in the old table, the token in the replacement. */
   private final Map<Bytes, Bytes> tokens = new HashMap<>();
 

@@ -86,18 +86,23 @@ final class NodeCommit implements StagedCommit {
   private final StoreContext context;
   private final TableGrants grants;
   private final SchemaGrants schema;
+
   /**
    * Waits for the tables that other commits have closed. Its {@code repeat} runs work once no such
    * obstacle is left, and again if a closed table refuses the work.
    */
   private final TableWaits closed;
+
   private final DirectoryChanges changes;
   private final DiskRoom room;
   private final Waiter waiter;
+
   /** What the connection's session has seen. The commit adds the versions that it writes. */
   private final AtomicReference<SessionToken> seen;
+
   /** The rights that the uploaded replacements need, for the audit record of the publication. */
   private final List<Need> replacements = new ArrayList<>();
+
   private final Map<PatchTable, Iterable<EncodedWrite>> patches = new LinkedHashMap<>();
 
   /**
@@ -116,13 +121,17 @@ final class NodeCommit implements StagedCommit {
   private final List<TableSpec> held = new ArrayList<>();
 
   private int heldAt = Integer.MAX_VALUE;
+
   /**
    * Whether the single change with holds was tried. A repetition closes the held tables instead.
    */
   private boolean hasTriedHolds;
+
   private final Map<DomainName, ResidencyDomain> domainsAtBegin;
+
   /** Null until the commit takes its first step. */
   private DirectoryChanges.@Nullable Commit steps;
+
   private boolean hasBegunToApply;
 
   NodeCommit(
@@ -594,14 +603,14 @@ final class NodeCommit implements StagedCommit {
    * Makes the change in the directory, in one of three ways:
    *
    * <ul>
-   * <li>A commit with held tables and no step so far makes one change, which fails if the holds
-   * have ended. That is tried once. In all other cases, held tables are closed first.
-   * <li>A commit that has taken steps takes the remaining ones, and applies its patches.
-   * <li>Any other commit is one plain change.
+   *   <li>A commit with held tables and no step so far makes one change, which fails if the holds
+   *       have ended. That is tried once. In all other cases, held tables are closed first.
+   *   <li>A commit that has taken steps takes the remaining ones, and applies its patches.
+   *   <li>Any other commit is one plain change.
    * </ul>
    *
    * @return false if a commit with steps finds that tables have changed since the change was
-   * planned
+   *     planned
    */
   private boolean decide(TableChange change) {
     if (!held.isEmpty() && steps == null && !hasTriedHolds) {

@@ -62,8 +62,10 @@ final class NodeLocks {
       List<PlacedKey> parents, TableSpec children, Predicate<Transaction.View> hasOrphans) {}
 
   private final Transaction transaction;
+
   /** The transaction's protocol for row locks. */
   private final Locking locking;
+
   private final ConnectionTransactions connection;
   private final Waiter waiter;
   private final Supplier<Duration> timeout;

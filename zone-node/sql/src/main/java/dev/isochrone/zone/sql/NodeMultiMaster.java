@@ -43,9 +43,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * when it was planned; the directory may have a newer form. Not thread-safe.
  *
  * @param grants checks the caller's rights. Its {@code get}, {@code scan}, {@code put} and {@code
- * delete} touch no rows, and throw if the right is missing
+ *     delete} touch no rows, and throw if the right is missing
  * @param requireStrong throws unless the transaction's reads are strong, because only then may it
- * write
+ *     write
  * @param seen the connection's session token, which each answered write advances
  */
 record NodeMultiMaster(

@@ -88,8 +88,10 @@ final class NodeStore implements Store {
   private final AtomicReference<SessionToken> seen;
 
   private final AtomicLong usedNanos;
+
   /** The table and advisory locks of this caller. */
   private final OwnerLocks locks;
+
   /**
    * The region of the client's gateway. It is another region than this node's if the gateway has
    * forwarded the statement here.

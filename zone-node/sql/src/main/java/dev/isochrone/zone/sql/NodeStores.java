@@ -70,7 +70,7 @@ public final class NodeStores {
    * gateway may not read. Returns the error, if there is one. It blocks.
    *
    * @param hiddenIds for each table whose rows are to be uploaded, the id of the staged commit's
-   * hidden table that takes them
+   *     hidden table that takes them
    */
   public Optional<SqlException> runDelegated(
       Caller caller,

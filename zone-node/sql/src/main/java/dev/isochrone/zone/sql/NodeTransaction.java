@@ -68,8 +68,10 @@ final class NodeTransaction implements StoreTransaction {
   final StoreContext context;
   final TableGrants grants;
   final Waiter waiter;
+
   /** Waits for the tables that loads and staged commits have closed. */
   final TableWaits closed;
+
   final PlainRows plain;
   final LocalCopies copies;
 
@@ -83,11 +85,13 @@ final class NodeTransaction implements StoreTransaction {
   private final OwnerLocks namedLocks;
   private final NodeNotifications notifications;
   private final Options options;
+
   /**
    * The connection's session token. Commits add their versions, so that later reads of copies
    * include them.
    */
   private final AtomicReference<SessionToken> seen;
+
   private final LastResult<Directory, Boolean> hasNewTies =
       new LastResult<>(now -> HomeTies.haveChanged(begun().atBegin(), now));
 

@@ -103,9 +103,12 @@ public final class NotificationFeeds implements AutoCloseable {
   private final class Reader {
     private final TableSpec queue;
     private final AtomicBoolean isReading = new AtomicBoolean();
+
     /** The parts that have arrived of commits that still lack some, by the start of their keys. */
     private final Map<Key, SortedMap<Long, Document>> incomplete = new HashMap<>();
+
     private volatile FeedStart next;
+
     /** Renewed while the node has listeners. Once it has expired without any, the reader ends. */
     private volatile TimeLimit needed = linger();
 

@@ -41,8 +41,10 @@ import java.util.stream.Stream;
 final class OpenPatches {
   private final StoreContext context;
   private final Waiter waiter;
+
   /** Creates the hidden tables of patches, and leaves their tables open. */
   private final Function<List<DirectoryChanges.Hidden>, List<TableSpec>> create;
+
   /**
    * Closes exactly the given tables, awaits a fence, and returns the time of that fence. It awaits
    * the fence also for an empty list.
@@ -53,6 +55,7 @@ final class OpenPatches {
   private final Map<Integer, PatchTable> patches = new HashMap<>();
 
   private final Set<Integer> closedIds = new HashSet<>();
+
   /** The open tables whose patches get the transaction's writes. They can't be closed any more. */
   private final Set<Integer> uploadedIds = new HashSet<>();
 
@@ -134,7 +137,7 @@ final class OpenPatches {
    * Closed tables need no locks.
    *
    * @param locks the locked keys by table. An empty key stands for a lock that can't be stored, so
-   * its table is closed instead
+   *     its table is closed instead
    */
   void storeLocks(
       Bytes transaction,

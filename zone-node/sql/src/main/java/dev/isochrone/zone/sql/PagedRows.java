@@ -50,6 +50,7 @@ final class PagedRows extends AbstractIterator<Row> {
   private Iterator<Row> rows = Collections.emptyIterator();
   private Bytes resume = Bytes.EMPTY;
   private boolean hasNextPage = true;
+
   /** The rows read so far, up to a limit. The next page may have four times as many. */
   private int count;
 

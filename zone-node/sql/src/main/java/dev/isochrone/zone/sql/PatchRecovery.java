@@ -37,6 +37,7 @@ public final class PatchRecovery implements AutoCloseable {
   private final StoreContext context;
   private final DirectoryChanges changes;
   private final ExecutorService threads;
+
   /** The ids of the commits for which a task is waiting or running on this node. */
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 

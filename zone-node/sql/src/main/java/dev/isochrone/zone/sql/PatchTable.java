@@ -64,7 +64,7 @@ record PatchTable(TableSpec hidden, TableSpec target) {
    * home are gathered into packs, so that the hidden table has fewer rows.
    *
    * @param homeOf the home by which a write is packed; empty for a write that needs a row of its
-   * own
+   *     own
    */
   static Iterator<EncodedWrite> encode(
       Iterator<EncodedWrite> writes, Function<EncodedWrite, Optional<Home>> homeOf) {

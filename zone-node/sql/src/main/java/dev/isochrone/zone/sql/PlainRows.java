@@ -91,6 +91,7 @@ final class PlainRows {
   private final AtomicReference<SessionToken> seen;
   private final Map<Key, Condition> conditions = new HashMap<>();
   private final Map<Key, RowWrite> writes = new LinkedHashMap<>();
+
   /** The only table that the transaction writes with plain requests; empty if there is none yet. */
   private Optional<TableSpec> written = Optional.empty();
 
@@ -99,8 +100,10 @@ final class PlainRows {
 
   /** Collects the figures for {@code EXPLAIN ANALYZE}; empty if none are wanted. */
   private Optional<Traffic> traffic = Optional.empty();
+
   /** How often the transaction has waited for another region. A batch of gets counts once. */
   private int roundTrips;
+
   /** Gets the table id and the bytes of each page of a scan. */
   private ObjLongConsumer<Integer> pageCounter = (table, bytes) -> {};
 
@@ -467,15 +470,16 @@ final class PlainRows {
 
   /**
    * The level for a read, so that all reads of the transaction show one moment.
+   *
    * <ul>
-   * <li>A snapshot read, or a read with bounded staleness, becomes a read as of that moment. The
-   * first one chooses the moment: the copy's safe time, or the present if that is staler than the
-   * level allows.
-   * <li>A read with bounded staleness keeps its level if {@code Moments.check} refuses the table,
-   * because the table has no past on which all regions agree.
-   * <li>An eventual read takes a moment only if {@link LocalCopies} has chosen one, so that rows
-   * and their index entries agree.
-   * <li>Any other level stays as it is.
+   *   <li>A snapshot read, or a read with bounded staleness, becomes a read as of that moment. The
+   *       first one chooses the moment: the copy's safe time, or the present if that is staler than
+   *       the level allows.
+   *   <li>A read with bounded staleness keeps its level if {@code Moments.check} refuses the table,
+   *       because the table has no past on which all regions agree.
+   *   <li>An eventual read takes a moment only if {@link LocalCopies} has chosen one, so that rows
+   *       and their index entries agree.
+   *   <li>Any other level stays as it is.
    * </ul>
    *
    * @param snapshot finds the copy's safe time

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * audited}. Its calls block.
  *
  * @param locks the connection's table and advisory locks. They can be lost if this node is cut off,
- * and no change starts then
+ *     and no change starts then
  */
 record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
   static final Refusal NOT_RECORDED =
@@ -35,7 +35,7 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
    * A permission that DDL needs on one table.
    *
    * @param call the gRPC method that makes the same change, by which the check and the audit log
-   * name it
+   *     name it
    */
   record Need(String call, Demand demand) {}
 

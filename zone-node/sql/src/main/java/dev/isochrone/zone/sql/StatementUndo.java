@@ -26,8 +26,10 @@ final class StatementUndo {
 
   private final Transaction transaction;
   private final Waiter waiter;
+
   /** See {@code lockMark()}. */
   private final int lockMark;
+
   /** How many tables' definitions the transaction depended on before the statement. */
   private final int tableCount;
 

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * @param admitted a table for which the caller's request of gRPC has been checked already
  * @param detail for the audit log
  * @param vouched the tables for which the engine has found that the caller has a privilege of SQL,
- * as from {@code GRANT}. The access control then requires no grant for them
+ *     as from {@code GRANT}. The access control then requires no grant for them
  */
 record TableGrants(
     StoreContext context,

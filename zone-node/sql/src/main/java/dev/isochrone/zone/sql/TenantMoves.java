@@ -43,6 +43,7 @@ public final class TenantMoves implements AutoCloseable {
   private final AccessControl access;
   private final IntSupplier pids;
   private final ExecutorService thread;
+
   /** The pid of the SQL session of the latest move, so that {@code close} can end that session. */
   private volatile int runningPid;
 

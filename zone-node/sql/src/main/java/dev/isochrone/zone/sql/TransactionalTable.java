@@ -327,7 +327,7 @@ final class TransactionalTable extends NodeTable {
    * give locks back uses a special snapshot for that. Any other has the commit validate its reads.
    *
    * @param hasOrphans repeats the search with another guard, if the commit can't rule out a new
-   * child
+   *     child
    */
   @Override
   public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class UntiedTables {
   private final NodeStores stores;
+
   /** The untied tables, which are searched again only when the stored tables change. */
   private final LastResult<StoredTables, List<Table>> untied;
 

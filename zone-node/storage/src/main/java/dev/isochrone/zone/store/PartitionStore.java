@@ -138,20 +138,25 @@ public final class PartitionStore implements AutoCloseable {
    * again.
    */
   private volatile Optional<FlushedKeys> watcher = Optional.empty();
+
   private final List<RowChanges> subscribers = new CopyOnWriteArrayList<>();
   private volatile boolean isFlushRequested;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   // Used only by the apply thread.
   private SnapshotTracker.@Nullable Entry currentEntry; // Null until the entry writes a row.
+
   /** Whether the current log entry has changed anything, and has not ended yet. */
   private boolean insideEntry;
+
   // The last completed entry; null once its memtable is frozen, because there is nothing to flush
   // until the next entry ends.
   private @Nullable CompletedEntry completedEntry;
   private @Nullable TimeLimit flushDeadline; // Null while a flush would gain nothing.
+
   /** The log position at which the last memtable was frozen. */
   private LogPosition lastFrozen;
+
   private long lastFrozenLoggedBytes;
 
   /** Metadata and session changes as of the last completed log entry. */

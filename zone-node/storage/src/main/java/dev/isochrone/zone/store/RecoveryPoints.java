@@ -72,7 +72,7 @@ public interface RecoveryPoints {
    *
    * @param entriesMax it is due after this many log entries
    * @param isDiskFull if true, it is due as soon as it would free a little of the log or of the
-   * store's old files
+   *     store's old files
    */
   default void limitLog(long entriesMax, boolean isDiskFull) {}
 

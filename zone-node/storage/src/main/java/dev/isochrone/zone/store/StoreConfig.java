@@ -7,16 +7,16 @@ import java.time.Duration;
  * <b>memtable</b>, until a <b>flush</b> writes them to the disk.
  *
  * @param memtableBytesMax at this size a memtable takes no more rows, and is flushed; also the size
- * of a flush's transaction
+ *     of a flush's transaction
  * @param memoryBytesMax new writes are refused while all memtables together have this size or more.
- * Log replay, which can't be refused, may use twice as much
+ *     Log replay, which can't be refused, may use twice as much
  * @param flushInterval a memtable that is not empty is flushed after half of this interval to the
- * whole interval, however small, so that a restart replays little
+ *     whole interval, however small, so that a restart replays little
  * @param cacheBytesMax size of the row cache, which has blocks of runs; 0 disables it
  * @param checkpointEveryBytes a checkpoint is made each time the log has grown by this much. The
- * distance is larger for a store with much data outside of runs: this much for each 2 GiB of such
- * data. A start after a power loss replays about this much, and a purged log keeps about twice as
- * much
+ *     distance is larger for a store with much data outside of runs: this much for each 2 GiB of
+ *     such data. A start after a power loss replays about this much, and a purged log keeps about
+ *     twice as much
  */
 public record StoreConfig(
     long memtableBytesMax,

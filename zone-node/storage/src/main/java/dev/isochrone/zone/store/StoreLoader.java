@@ -24,7 +24,7 @@ public final class StoreLoader {
    * another replica. If one was interrupted, this empties the store and returns empty metadata.
    *
    * @throws StoreException if the metadata is damaged or newer than this release, or if the outbox
-   * does not begin and end where the metadata says
+   *     does not begin and end where the metadata says
    */
   public static PartitionMetadata loadMetadata(KvEngine engine) {
     try (KvSnapshot snapshot = engine.snapshot()) {

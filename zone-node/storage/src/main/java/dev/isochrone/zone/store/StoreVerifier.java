@@ -36,6 +36,7 @@ public final class StoreVerifier {
   private final SortedMap<RowCountKey, Long> rowCounts = new TreeMap<>();
   private Digest digest = Digest.ZERO;
   private @Nullable StoredKey lastRow;
+
   /** The sequence of the last change that was read from the outbox. */
   private long lastChange;
 

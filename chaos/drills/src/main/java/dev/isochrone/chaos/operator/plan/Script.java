@@ -37,8 +37,10 @@ final class Script {
   static final Duration FOR_NODES = Duration.ofMinutes(4);
 
   private final long seed;
+
   /** The regions, nodes and partitions before the story. Appended steps don't change it. */
   private final Shape shape;
+
   private final RandomGenerator random;
   private final List<Step> steps = new ArrayList<>();
 

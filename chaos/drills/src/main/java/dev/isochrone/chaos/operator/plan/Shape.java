@@ -8,7 +8,7 @@ import java.util.List;
  * because any operation of the last one may have been refused.
  *
  * @param regions the first one has three replicas of each partition, and never leaves; the others
- * have one
+ *     have one
  * @param isUpgradeDue whether the servers run an earlier build, and shall get this one
  */
 public record Shape(List<Region> regions, boolean isUpgradeDue) {

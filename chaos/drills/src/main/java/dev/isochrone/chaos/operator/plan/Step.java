@@ -7,7 +7,7 @@ import java.util.Locale;
  * One step of a story: of a sequence of commands and faults that a drill plays on a cluster.
  *
  * @param object a command line for {@code RUN}; else the servers: the name of a server or a region,
- * or {@link #nodesOf} a region
+ *     or {@link #nodesOf} a region
  * @param time how long {@code WAIT} waits, or {@code RUN} repeats a command that is refused for now
  */
 public record Step(Verb verb, String object, Duration time) {

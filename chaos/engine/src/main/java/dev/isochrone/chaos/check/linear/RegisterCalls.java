@@ -37,14 +37,17 @@ final class RegisterCalls {
 
   private final Set<Level> levels;
   private final Map<Optional<String>, Integer> valueNumbers = new HashMap<>();
+
   /**
    * By value, the number of writes whose answers have given no version. An empty value is a
    * deletion.
    */
   private final Map<Optional<String>, Integer> unansweredWrites = new HashMap<>();
+
   /** By value, the versions that reads have returned, and that no answer to a write contains. */
   private final Map<Optional<String>, NavigableSet<ObservedVersion>> versionsOfUnanswered =
       new HashMap<>();
+
   private final NavigableSet<ObservedVersion> knownVersions = new TreeSet<>();
   private final Map<ObservedVersion, Integer> versionNumbers = new HashMap<>();
 

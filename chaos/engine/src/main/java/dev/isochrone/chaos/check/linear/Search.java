@@ -61,11 +61,13 @@ final class Search<S, C> {
   private final List<Call<C>> calls;
   private final int configurationsMax;
   private final ForcedCalls<S> forcedCalls;
+
   /**
    * For each call's number, its index in {@code calls}, or {@code ABSENT}. {@code ForcedCalls}
    * names calls by their numbers, and this search may have only a subset of them.
    */
   private final int[] indexOfNumber;
+
   private final CallTimeline timeline;
   private final Set<Configuration<S>> configurations = new HashSet<>();
   private final Deque<Frame<S>> frames = new ArrayDeque<>();

@@ -15,9 +15,9 @@ import java.util.Set;
  *
  * @param levels the read levels that must be linearizable; other reads are ignored
  * @param configurationsMax maximum number of configurations for a key; a key that needs more is
- * undecided
+ *     undecided
  * @param shrinkConfigurationsMax maximum number of configurations spent on shrinking the finding of
- * a failed key
+ *     a failed key
  */
 public record SearchLimits(Set<Level> levels, int configurationsMax, long shrinkConfigurationsMax) {
   /** Checks strong and leased reads; uses up to half a gigabyte. */

@@ -22,6 +22,7 @@ import java.util.List;
 final class Shrinker<S, C> {
   private final Model<S, C> model;
   private final ForcedCalls<S> forcedCalls;
+
   /** How many more states all further searches for an order may visit. Shrinking ends at 0. */
   private long configurationsLeft;
 

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param readsNewest whether it has used locking or strong reads instead of a snapshot
  * @param acknowledgedNanos when its client learned that all its writes are applied; {@link #NEVER}
- * if it did not
+ *     if it did not
  * @param accesses in the order of its statements
  */
 public record ListTransaction(

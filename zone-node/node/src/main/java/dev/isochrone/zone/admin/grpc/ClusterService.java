@@ -45,6 +45,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
   private final ClusterView view;
   private final LoadSamples samples;
   private final Supplier<String> requestIds;
+
   /** Converts a directory to its message, and remembers the last result. */
   private final Function<dev.isochrone.placement.Directory, Directory> encoded =
       new LastResult<>(ClusterWire::describe);

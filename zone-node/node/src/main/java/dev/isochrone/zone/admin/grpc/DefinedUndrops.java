@@ -28,7 +28,7 @@ public interface DefinedUndrops {
    *
    * @param isCascade whether the rows of the tables that refer to this one return too
    * @param skipsConflicts whether to go on without the rows whose keys or unique values other rows
-   * have now
+   *     have now
    */
   CompletableFuture<Outcome<List<String>>> undropRows(
       Caller caller, int tableId, HlcTimestamp moment, boolean isCascade, boolean skipsConflicts);

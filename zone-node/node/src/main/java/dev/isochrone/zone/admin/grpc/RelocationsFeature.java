@@ -39,7 +39,7 @@ import java.util.function.IntFunction;
  * answers the controllers when they ask how far this node has come with a relocation.
  *
  * @param relocatedSlots takes the home version at which a stage of the relocation began, and gives
- * the slots for which this node has finished that stage
+ *     the slots for which this node has finished that stage
  * @param checkDomainExit refuses a table whose rows may not leave their residency domain
  */
 public record RelocationsFeature(

@@ -26,6 +26,7 @@ public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImpl
   private final RegionEntry region;
   private final NodeId self;
   private final MemberDisks disks;
+
   /** A fingerprint of the region's keys for encryption at rest, which all its nodes must share. */
   private final String keyFingerprint;
 

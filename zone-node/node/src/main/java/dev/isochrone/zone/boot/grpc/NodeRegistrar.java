@@ -25,9 +25,9 @@ public record NodeRegistrar(ControllerClient controllers) {
    * @param instanceId the id of its data directory, 32 hexadecimal digits
    * @param cluster the cluster that the data directory is bound to, if any
    * @param logs where the logs in the data directory end, by partition, so that the controllers can
-   * recognize older disks; empty if unknown
+   *     recognize older disks; empty if unknown
    * @param isNewDisk whether no node ever ran with the data directory. Only then may the
-   * controllers give the node another node id than it requests
+   *     controllers give the node another node id than it requests
    */
   public record Report(
       Region region,
@@ -53,7 +53,7 @@ public record NodeRegistrar(ControllerClient controllers) {
    *
    * @param cluster the cluster that it now belongs to
    * @param node its node id, which is not the requested one if that belongs to another data
-   * directory
+   *     directory
    * @param formatLevel that of the cluster, or {@link FormatLevel#UNKNOWN}
    */
   public record Registration(int formatLevel, ClusterId cluster, NodeId node) {}

@@ -51,8 +51,10 @@ import java.util.function.Supplier;
 public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase implements NodeFeature {
   private final ConflictView view;
   private final ConflictSettler settler;
+
   /** Replays a version as a transaction, for tables whose constraints and indexes must hold. */
   private final DefinedReplays replays;
+
   private final ScanManager readExecutor;
   private final Supplier<String> requestIds;
   private final Redirects redirects;

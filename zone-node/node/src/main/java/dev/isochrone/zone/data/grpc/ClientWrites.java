@@ -23,7 +23,7 @@ public record ClientWrites(Gateway gateway, Optional<DefinedWrites> defined) {
    * Puts or deletes rows.
    *
    * @param caller null if another gateway has forwarded the write. That gateway has found no SQL
-   * definition of the table, so the write takes the plain path here too
+   *     definition of the table, so the write takes the plain path here too
    * @param isByColumn whether the request's documents have SQL columns instead of stored fields
    */
   CompletableFuture<Outcome<WriteAnswer>> write(

@@ -23,7 +23,8 @@ public interface DefinedWrites {
    *
    * @param isMerge whether the request's fields are added to those of the row
    * @param isByColumn whether the request names SQL's columns instead of the stored fields, as
-   * {@link RowViews#isByColumn} decides. The two can differ, for example after a column was renamed
+   *     {@link RowViews#isByColumn} decides. The two can differ, for example after a column was
+   *     renamed
    */
   CompletableFuture<Outcome<WriteAnswer>> write(
       Caller caller,

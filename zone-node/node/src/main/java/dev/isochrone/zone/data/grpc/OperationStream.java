@@ -65,13 +65,16 @@ final class OperationStream {
 
   /** Whether the caller is another gateway, and not a client. */
   private final boolean isForwarded;
+
   private final ServerCallStreamObserver<OperationAnswers> caller;
   private final Consumer<OperationStream> onEnd;
   private final Object lock = new Object();
   private final Runnable flush = this::flush;
   private final String requestId;
+
   /** The header fields that the stream's opening message sets for all operations. */
   private volatile StreamHeader header = StreamHeader.EMPTY; // Written by the event loop only.
+
   /** Whether the opening message asks for SQL columns instead of stored fields. */
   private volatile boolean asksForColumns; // The same.
 

@@ -37,7 +37,7 @@ import java.util.function.BiPredicate;
  * departures, and waits until the other regions have everything that the partition has to send.
  *
  * @param hasHandedOver whether a partition has put into its outbox all rows that new holders must
- * get because of these departures
+ *     get because of these departures
  */
 record DeparturesService(
     RegionEntry region,

@@ -34,6 +34,7 @@ public final class PartitionLeaders {
   private final NodeId self;
   private final RegionWatch regions;
   private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
+
   /** Caches the other nodes that store each partition. A new directory starts a new cache. */
   private final Function<Directory, Map<RequestForwarder.Target, List<NodeEntry>>> hosts =
       new LastResult<>(any -> new ConcurrentHashMap<>());

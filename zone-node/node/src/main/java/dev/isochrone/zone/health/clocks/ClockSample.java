@@ -53,7 +53,7 @@ record ClockSample(LocalTime sent, RemoteClocks.Reading reading, long receivedNa
    * Whether this node's wall clock was set between this sample and now.
    *
    * @param stepMax by how much the elapsed wall-clock time may differ from the monotonic one
-   * without counting as a step of the clock
+   *     without counting as a step of the clock
    */
   boolean isBeforeStep(LocalTime now, Duration stepMax) {
     Duration elapsed = Duration.ofNanos(now.nanos() - sent.nanos());

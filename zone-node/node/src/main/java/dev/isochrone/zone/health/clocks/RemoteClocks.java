@@ -19,7 +19,7 @@ public interface RemoteClocks {
    * Reads the clock of one node; never blocks.
    *
    * @param callback called once, on any thread, before the next periodic measurement of the clocks
-   * starts; empty if no answer arrived
+   *     starts; empty if no answer arrived
    */
   void read(NodeEntry node, Consumer<Optional<Reading>> callback);
 }

@@ -35,8 +35,10 @@ public final class SteadyClock implements PhysicalClock {
   private record Anchor(long nanos, long millis) {}
 
   private volatile Anchor anchor;
+
   /** See {@code isConfirmed}. */
   private volatile boolean confirmed;
+
   private volatile boolean wrong;
 
   /**

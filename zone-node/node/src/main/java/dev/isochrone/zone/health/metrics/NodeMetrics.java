@@ -67,7 +67,7 @@ public final class NodeMetrics {
    *
    * @param clockRejections the number of timestamps from other regions that were too far ahead
    * @param conflicts the number of this region's versions with the given conflict state, by
-   * partition; counted while this node leads the partition
+   *     partition; counted while this node leads the partition
    * @param removed the number of expired rows and conflict records that were removed
    */
   public record Counts(

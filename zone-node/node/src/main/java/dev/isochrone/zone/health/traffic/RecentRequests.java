@@ -35,6 +35,7 @@ import java.util.function.Function;
  */
 public final class RecentRequests {
   static final int ROWS_MAX = 100;
+
   /** The stated error of a rate is this many standard deviations. */
   private static final double DEVIATIONS = 3;
 

@@ -41,6 +41,7 @@ final class WriterCounts {
   private final TableSpec table;
   private final ScopePaths paths;
   private final BiConsumer<Bytes, Key> onTenant;
+
   /** Caches the path of each scope: its token, and the wider scopes that contain it. */
   private final Map<HomeScope, Outcome<ScopePath>> known = new HashMap<>();
 

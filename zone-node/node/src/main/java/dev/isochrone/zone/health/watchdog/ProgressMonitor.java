@@ -48,17 +48,21 @@ final class ProgressMonitor {
    * stuck, whatever its role.
    */
   private StallTimer<Boolean> stoppedTimer = new StallTimer<>();
+
   /** How long this replica has led with pending work, and without progress. */
   private StallTimer<Progress> leaderTimer = new StallTimer<>();
+
   /**
    * How long this replica has followed without applying the entries that it knows to be committed.
    */
   private StallTimer<Long> followerTimer = new StallTimer<>();
+
   /**
    * While this replica leads: how long each responding follower's commit index has stood still
    * below its own.
    */
   private Map<MemberId, StallTimer<Long>> followerTimers = new HashMap<>();
+
   private @Nullable Long lastSampleNanos;
 
   ProgressMonitor(MemberId self, WatchdogConfig config) {

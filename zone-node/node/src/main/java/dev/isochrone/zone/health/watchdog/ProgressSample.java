@@ -8,7 +8,7 @@ import dev.isochrone.consensus.MemberStatus;
  *
  * @param memberStatus the replica's status in its Raft group
  * @param isServing whether it accepts proposals: it leads and has applied the first entry of its
- * term
+ *     term
  * @param isProposing whether there are proposals without a result
  * @param isFlushing whether apply may be waiting for a flush of the store that is not overdue yet
  * @param stepsInEntries grows while apply advances within a long entry

@@ -25,12 +25,13 @@ import org.slf4j.LoggerFactory;
  * for the disk and could not detect that the disk hangs. It tells three problems apart:
  *
  * <ul>
- * <li>A <b>stuck</b> replica can't recover by itself: its Raft member has stopped, or it leads and
- * commits none of its pending work. The first one ends the process, after a thread dump was logged.
- * <li>A <b>waiting</b> leader makes no progress for a reason that a restart can't remove. It
- * resigns.
- * <li>A <b>lagging</b> replica applies no entries although some are available. It is logged once
- * until it makes progress again.
+ *   <li>A <b>stuck</b> replica can't recover by itself: its Raft member has stopped, or it leads
+ *       and commits none of its pending work. The first one ends the process, after a thread dump
+ *       was logged.
+ *   <li>A <b>waiting</b> leader makes no progress for a reason that a restart can't remove. It
+ *       resigns.
+ *   <li>A <b>lagging</b> replica applies no entries although some are available. It is logged once
+ *       until it makes progress again.
  * </ul>
  */
 public final class Watchdog implements AutoCloseable {

@@ -9,13 +9,13 @@ import java.time.Duration;
  *
  * @param interval the time between two samples
  * @param sampleGapMax if two samples are further apart, the process itself was suspended, and
- * earlier samples are discarded
+ *     earlier samples are discarded
  * @param stoppedMax a replica is stuck if its Raft member has been stopped for this long without
- * reporting an error
+ *     reporting an error
  * @param stuckMax a leader is stuck if it has pending work and makes no progress for this long
  * @param laggingMax a follower is lagging if it applies none of the available entries for this long
  * @param exitRecordMax maximum time to log and record an exit, so that a hanging disk can't keep
- * the process alive
+ *     the process alive
  * @param dumpCharsMax maximum size of the thread dump in the log
  */
 public record WatchdogConfig(

@@ -60,6 +60,7 @@ public final class IdlenessService extends IdlenessGrpc.IdlenessImplBase impleme
   /** The messages of one stream; all arrive on the connection's event loop. */
   private final class Incoming implements StreamObserver<IdleNotices> {
     private final StreamObserver<NotifyAnswer> sender;
+
     /** Whether a message has named this cluster. Later messages of the stream need not. */
     private boolean isOfCluster;
 

@@ -34,8 +34,10 @@ final class TermStream {
 
   private final Channels channels;
   private final Endpoint server;
+
   /** Names the group and the member that must answer. Only a stream's first query carries it. */
   private final CurrentTermRequest.Subject subject;
+
   private final ScheduledExecutorService loop;
 
   // Accessed by the event loop only.
@@ -86,6 +88,7 @@ final class TermStream {
     private final Queue<PendingQuery> unanswered = new ArrayDeque<>();
 
     private long lastNumber;
+
     /** Whether the first answer has named the expected node and group. */
     private boolean isVerified;
 

@@ -54,8 +54,10 @@ final class MergeCall {
   private final Executor steps = MoreExecutors.newSequentialExecutor(Runnable::run);
   private final ScanManager scans;
   private final ScanParts scan;
+
   /** The stream of merged pages to the caller. */
   private final ScanPages pages;
+
   private final Function<ScanRequest, CompletableFuture<Outcome<ScanPage>>> reader;
   private final Consumer<Refusal> onRefused;
   private final KeyMerge<ScanRequest.Part, ScanPage.Row> merge;
@@ -70,10 +72,13 @@ final class MergeCall {
    * When the first of the pages read so far becomes staler than requested; empty without a limit.
    */
   private Optional<TimeLimit> freshUntil = Optional.empty();
+
   /** Frees this scan's place among the merges that the node allows at once. */
   private Runnable release = () -> {};
+
   /** How many pages of partitions are being read. */
   private int reads;
+
   private boolean isEnded;
 
   MergeCall(

@@ -65,7 +65,7 @@ public final class ScanCall {
    *
    * @param forwarder gets what this node can't read, if the request allows that
    * @param views translate stored documents into the table's present columns for a client; empty if
-   * the caller is a server, which gets stored documents
+   *     the caller is a server, which gets stored documents
    * @param complete adds the order and the filter, which the message lacks
    */
   public static void serve(

@@ -32,10 +32,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ScanPages {
   private final ScanRequest request;
+
   /** Whether the caller wants documents as encoded bytes, and not as typed fields. */
   private final boolean isPacked;
+
   /** Translates stored fields to the columns of SQL; empty if the pages are sent as they are. */
   private final Optional<ShownRows> shown;
+
   private final ScanRedirects redirects;
   private final RequestStats stats;
   private final ServerCallStreamObserver<ScanPage> observer;

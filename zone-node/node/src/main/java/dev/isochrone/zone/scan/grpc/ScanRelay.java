@@ -37,11 +37,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the caller's permissions.
  *
  * <ul>
- * <li>The next page is requested only when the caller can take it.
- * <li>The caller's deadline and cancellation reach the other node through gRPC's context.
- * <li>The node changes only between partitions, so each partition is read at one log position.
- * <li>There are no loops: other nodes forward only the parts of a merge, each node is asked at most
- * once between two pages, and each page advances the scan.
+ *   <li>The next page is requested only when the caller can take it.
+ *   <li>The caller's deadline and cancellation reach the other node through gRPC's context.
+ *   <li>The node changes only between partitions, so each partition is read at one log position.
+ *   <li>There are no loops: other nodes forward only the parts of a merge, each node is asked at
+ *       most once between two pages, and each page advances the scan.
  * </ul>
  *
  * <p>A <b>merge</b> here is a scan in the order of the primary key, which combines the rows of all
@@ -182,8 +182,10 @@ final class ScanRelay {
   /** The call to one node. */
   private final class Source extends ClientCall.Listener<ScanPage> {
     private final ClientCall<ForwardedScan, ScanPage> call;
+
     /** The refusal that has led to this call. */
     private final Refusal cause;
+
     /** Whether the next page is yet to be requested, which waits until the caller can take it. */
     private final AtomicBoolean isRequestDue = new AtomicBoolean();
 

@@ -45,8 +45,8 @@ import java.util.function.Supplier;
  * controllers and their logs never see them. Changes go to the leading controller, and are answered
  * with the new version of the access policy.
  *
- * @param wouldInheritRights whether SQL has a role or privileges under a name, which a new user or role of
- * that name would inherit
+ * @param wouldInheritRights whether SQL has a role or privileges under a name, which a new user or
+ *     role of that name would inherit
  */
 public record AccessService(
     AccessControl control,

@@ -58,6 +58,7 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private final Supplier<Optional<WrappingKeyUri>> regionKey;
   private final LongSupplier random;
   private final ExecutorService executor = Threads.worker("subject-calls", WAITING_MAX);
+
   /**
    * Erases a subject by name, unless the request asks only to forget its key; see {@code
    * eraseWith}.

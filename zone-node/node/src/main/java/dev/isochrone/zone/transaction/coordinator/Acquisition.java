@@ -55,6 +55,7 @@ final class Acquisition {
   private final Waits waits;
   private final SortedMap<StoredKey, PlacedKey> keys;
   private final LockRequest request;
+
   /** The answers for the batches that are locked. Its size is the index of the next batch. */
   private final List<Reply.Locked> replies = new ArrayList<>();
 
@@ -67,6 +68,7 @@ final class Acquisition {
    * case.
    */
   private TimeLimit timeout;
+
   private volatile boolean isCancelled;
 
   Acquisition(

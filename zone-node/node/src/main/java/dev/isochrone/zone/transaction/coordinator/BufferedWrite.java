@@ -24,8 +24,10 @@ final class BufferedWrite {
 
   final StoredKey key;
   final Target target;
+
   /** Rises with each write of the transaction. */
   final long number;
+
   /** The size of the payload, also after it has spilled; {@code DELETION} for a deletion. */
   private final int length;
 

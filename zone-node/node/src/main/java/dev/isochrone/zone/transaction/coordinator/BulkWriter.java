@@ -66,8 +66,10 @@ public final class BulkWriter implements AutoCloseable {
   private static final int ROW_HEAP_BYTES = 96;
   private static final int COMPRESSED_BYTES_MIN = 4 << 10;
   private static final int UNANSWERED_CHUNKS_MAX = 8;
+
   /** How long one call to a partition's leader may take. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+
   /** How long all attempts for the blocks of one chunk may take together. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
 
@@ -87,6 +89,7 @@ public final class BulkWriter implements AutoCloseable {
   private final String commit;
   private final Patience patience;
   private final Queue<Step<Step.Ok>> unanswered = new ArrayDeque<>();
+
   /** For each home region, a version that is at least as new as all rows confirmed so far. */
   private final Map<Origin, Version> newest = new ConcurrentHashMap<>();
 
@@ -108,7 +111,7 @@ public final class BulkWriter implements AutoCloseable {
    *
    * @param table gives the id and the schema version. The document may have any columns
    * @param tuple a key of the table as a {@code KeyTuple}. A large value is stored in pieces, whose
-   * keys have a mark; the tuple lacks that mark
+   *     keys have a mark; the tuple lacks that mark
    * @param document encoded, and within the limit of documents
    */
   public void write(TableSpec table, Bytes tuple, Bytes document) throws RefusedException {

@@ -188,12 +188,12 @@ record Commit(
    * read. A read is safe once the standbys of its region have the versions that it has seen.
    *
    * <ul>
-   * <li>For regions that were read but take no part in the commit, this method waits for their
-   * standbys.
-   * <li>A commit within one region needs no wait there. It gets a later time than its reads, so a
-   * cut that keeps it keeps them too.
-   * <li>In a commit over regions, each prepare waits at its own region's standbys. Before the
-   * format level allows such prepares, this method waits for those standbys too.
+   *   <li>For regions that were read but take no part in the commit, this method waits for their
+   *       standbys.
+   *   <li>A commit within one region needs no wait there. It gets a later time than its reads, so a
+   *       cut that keeps it keeps them too.
+   *   <li>In a commit over regions, each prepare waits at its own region's standbys. Before the
+   *       format level allows such prepares, this method waits for those standbys too.
    * </ul>
    *
    * @return the time for which each prepare must wait; MIN if none

@@ -60,14 +60,14 @@ import java.util.function.ToIntFunction;
  *
  * @param shares the work of each participant
  * @param deciders the primary and the deputy. The primary is in the coordinator's region if any
- * participant is
+ *     participant is
  * @param standbys the writes that each partition of a standby keeps as intents; none without a
- * deputy
+ *     deputy
  * @param parents the parent rows of foreign keys that the transaction removes, each with the time
- * of its search for children. No other commit may have checked the parent since, as that of a new
- * child does; see {@link RemovedParents}
+ *     of its search for children. No other commit may have checked the parent since, as that of a
+ *     new child does; see {@link RemovedParents}
  * @param mustSurvive whether the commit must wait until it would survive the loss of its region;
- * see {@link Survival}
+ *     see {@link Survival}
  */
 record CommitPlan(
     SortedMap<OriginPartition, Share> shares,
@@ -110,7 +110,7 @@ record CommitPlan(
    * It reads all payloads, so it must run in {@link PayloadFile#reading}.
    *
    * @param waivesStandbys whether the caller accepts that a failover may tear a commit over
-   * regions. Such a commit has no deputy and no intents, and is faster
+   *     regions. Such a commit has no deputy and no intents, and is faster
    */
   static CommitPlan of(
       Routes routes,
@@ -385,9 +385,9 @@ record CommitPlan(
    * The prepares of a participant, divided into parts that fit a log entry; at least one.
    *
    * @param owner the transaction that holds the locks. It differs from {@code id} if the commit may
-   * be repeated
+   *     be repeated
    * @param awaited the time up to which the participant's standbys must first have its region's
-   * versions
+   *     versions
    */
   List<Call.Prepare> prepares(
       TransactionId id, TransactionId owner, OriginPartition partition, HlcTimestamp awaited) {

@@ -78,17 +78,21 @@ public final class Coordinator {
   private final TransactionMemory memory;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
+
   /** The ids of the running attempts to commit; see {@code attempt}. */
   private final Set<TransactionId> attempts = ConcurrentHashMap.newKeySet();
+
   private final NewLeaders newLeaders;
   private final SharedCalls<TimeQuestion, Outcome<Reply>> times = new SharedCalls<>(this::askTime);
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
+
   /**
    * By region, the latest time up to which its standbys have confirmed its writes. All transactions
    * of this node share what they learn of it.
    */
   private final ConcurrentMap<Origin, HlcTimestamp> promised = new ConcurrentHashMap<>();
+
   private volatile TemporaryFile.Factory files =
       () -> {
         throw Refusal.of(RefusalCode.DISK_FULL, "this node has no temporary files").asException();

@@ -57,11 +57,13 @@ public final class DirectSnapshot {
 
   private final Coordinator node;
   private final Caller caller;
+
   /**
    * Whether the leader may rely on its lease when it names the time, instead of confirming that it
    * still leads.
    */
   private final boolean trustsLeases;
+
   private final int homeVersion;
 
   /** One action for each read so far, which adds that read to the {@code Reads} of a view. */
@@ -69,7 +71,9 @@ public final class DirectSnapshot {
 
   /** The leader's answer to the request for a time; null until there is one. */
   private Reply.@Nullable Rows ofLeader;
+
   private Transaction.@Nullable View view;
+
   /** The time as of which all reads show the rows; MIN until the leader has answered. */
   private HlcTimestamp at = HlcTimestamp.MIN;
 
@@ -207,15 +211,16 @@ public final class DirectSnapshot {
   /**
    * Whether the shortcut may read this row as of {@link #at}. As long as the snapshot has no time,
    * this method asks the row's leader for one. All of this must hold:
+   *
    * <ul>
-   * <li>The shortcut has not ended: there is no view yet, and the kept reads are within their
-   * limit.
-   * <li>The row is at home in this region, in a transactional table without an open load or staged
-   * commit.
-   * <li>The time covers the acknowledged writes of the row's partition. The leader's answer lists
-   * the partitions for which that is so. These can be several, because partitions can share a Raft
-   * log.
-   * <li>The time is not before the table's last load, so it shows the loaded rows.
+   *   <li>The shortcut has not ended: there is no view yet, and the kept reads are within their
+   *       limit.
+   *   <li>The row is at home in this region, in a transactional table without an open load or
+   *       staged commit.
+   *   <li>The time covers the acknowledged writes of the row's partition. The leader's answer lists
+   *       the partitions for which that is so. These can be several, because partitions can share a
+   *       Raft log.
+   *   <li>The time is not before the table's last load, so it shows the loaded rows.
    * </ul>
    */
   private boolean hasTime(LocatedRow row) {

@@ -27,6 +27,7 @@ final class FirstTimes {
   private final Map<Integer, HlcTimestamp> byPartition = new HashMap<>();
   private final List<SlotRange> slots = new ArrayList<>();
   private HlcTimestamp latest = HlcTimestamp.MIN;
+
   /** Whether the answers so far cover all slots. */
   private boolean isComplete;
 

@@ -72,6 +72,7 @@ final class HeldLocks {
   private final Calls calls;
   private final RoundTrips trips;
   private final NewLeaders leaders;
+
   /** The partitions in which the transaction may have locks, and which the release must reach. */
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
 
@@ -83,6 +84,7 @@ final class HeldLocks {
   @GuardedBy("this") private int storedGrants;
 
   private volatile boolean isReleased;
+
   /**
    * Checks that the transaction's locks that can expire are still valid; empty without such locks.
    */

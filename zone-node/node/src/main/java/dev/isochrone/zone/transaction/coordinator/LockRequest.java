@@ -10,10 +10,10 @@ import java.util.function.Supplier;
  * How a statement locks rows.
  *
  * @param onLocked whether to wait for a row that another transaction has locked. Rows for which the
- * statement does not wait are skipped
+ *     statement does not wait are skipped
  * @param timeout how long the statement waits for the rows of one call; zero for no limit
  * @param deadline gives the deadline of the next call, including its repetitions. The wait stops
- * when that deadline is near
+ *     when that deadline is near
  */
 public record LockRequest(
     RowLockMode mode, LockWait onLocked, Duration timeout, Supplier<TimeLimit> deadline) {

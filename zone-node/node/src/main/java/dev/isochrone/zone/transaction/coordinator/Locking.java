@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * locked row in {@link Reads}, as a condition of the commit. The commit then fails if the lock was
  * lost and the row has changed. At READ COMMITTED, giving a lock back also drops its condition.
  *
- * <p><b>Parent</b> and <b>child</b> are the two rows of a foreign key. A new child locks its parent as
- * KEY_SHARE. A transaction that removes a parent locks it as KEY_WRITE, and then searches for its
- * children.
+ * <p><b>Parent</b> and <b>child</b> are the two rows of a foreign key. A new child locks its parent
+ * as KEY_SHARE. A transaction that removes a parent locks it as KEY_WRITE, and then searches for
+ * its children.
  */
 public final class Locking {
   /** What a statement locks, without its keys. */
@@ -135,12 +135,12 @@ public final class Locking {
    * Whether a request for this row needs no call. That takes three things:
    *
    * <ul>
-   * <li>The transaction holds a write lock on the row.
-   * <li>The wanted mode is a lock that {@code WRITE} covers. So it is not {@code NONE}, and not one
-   * of the stronger modes {@code UPDATE} and {@code KEY_WRITE}.
-   * <li>The transaction knows the stored version. Either it has both read and written the row, or
-   * it wants {@code WRITE} for a key that it has found without any version, as after {@code
-   * lockAhead}.
+   *   <li>The transaction holds a write lock on the row.
+   *   <li>The wanted mode is a lock that {@code WRITE} covers. So it is not {@code NONE}, and not
+   *       one of the stronger modes {@code UPDATE} and {@code KEY_WRITE}.
+   *   <li>The transaction knows the stored version. Either it has both read and written the row, or
+   *       it wants {@code WRITE} for a key that it has found without any version, as after {@code
+   *       lockAhead}.
    * </ul>
    */
   private boolean isOwn(StoredKey key, RowLockMode wanted) {

@@ -62,8 +62,8 @@ public final class OrderedScan {
    *
    * @param ranges disjoint
    * @param skipped the number of leading key components that the order ignores. The prefix of each
-   * range must have at least so many. With 1, the ranges ('eu', ...) and ('us', ...) are merged by
-   * their second components
+   *     range must have at least so many. With 1, the ranges ('eu', ...) and ('us', ...) are merged
+   *     by their second components
    * @param rowsExpected sizes the first round
    */
   public record Request(
@@ -95,12 +95,16 @@ public final class OrderedScan {
 
   /** The partitions that the sources read. */
   private final Set<OriginPartition> partitions = new TreeSet<>();
+
   /** The directory by which the sources were divided among partitions. */
   private Routes routedBy;
+
   private boolean hasBegun;
   private long serial;
+
   /** How many rows the next round asks for, from all its sources together. */
   private int roundRows;
+
   /**
    * The last key taken from the queue. A row that the transaction has written can come from two
    * sources, and is returned only once, with the transaction's own version.

@@ -36,8 +36,8 @@ sealed interface OrderedSource {
    *
    * @param number orders the ranges of a scan, for rows that would otherwise tie
    * @param skippedBytes the length of the prefix of its encoded primary keys that the order
-   * ignores. For example, the ranges ('eu', ...) and ('us', ...) can be merged by their second
-   * components
+   *     ignores. For example, the ranges ('eu', ...) and ('us', ...) can be merged by their second
+   *     components
    */
   record Range(int number, int skippedBytes, ScanDirection direction) {}
 

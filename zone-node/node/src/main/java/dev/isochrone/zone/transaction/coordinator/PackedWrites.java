@@ -17,8 +17,10 @@ import java.util.Optional;
 final class PackedWrites {
   private final SortBuffer writes = new SortBuffer();
   private final List<BufferedWrite.Target> targets = new ArrayList<>();
+
   /** The number of each write, in the order of {@code add}, as {@code targets} is. */
   private long[] numbers = new long[1];
+
   private long bytes;
 
   void add(WriteBuffer.Write write, BufferedWrite.Target target, long number) {

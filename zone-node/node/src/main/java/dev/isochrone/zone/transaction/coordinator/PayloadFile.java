@@ -33,6 +33,7 @@ final class PayloadFile {
 
   /** Whether anything was ever spilled. Until then, no read needs a thread of {@code disk}. */
   private volatile boolean isUsed;
+
   private volatile boolean isClosed;
 
   PayloadFile(TemporaryFile.Factory files, Executor disk) {
@@ -90,7 +91,7 @@ final class PayloadFile {
    * Moves payloads from the heap to the file. A refusal changes no write.
    *
    * @param kept all writes that are still needed. If they take less than half of the file, a new
-   * file with only these writes replaces it
+   *     file with only these writes replaces it
    */
   Step<Step.Ok> spill(List<BufferedWrite> kept) {
     isUsed = true;

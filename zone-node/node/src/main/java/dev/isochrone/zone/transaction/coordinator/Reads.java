@@ -82,6 +82,7 @@ final class Reads {
 
   private final Calls calls;
   private final RoundTrips trips;
+
   /**
    * The regions in which the transaction has read. The commit needs them, so that no failover keeps
    * its writes but reverts what it has read.
@@ -96,6 +97,7 @@ final class Reads {
 
   /** The rows that were read, and that no lock protects. Moving the snapshot checks them again. */
   private final SortedSet<StoredKey> unlocked = new TreeSet<>();
+
   private final List<ScannedRange> ranges = new ArrayList<>();
   private final Map<Origin, FirstTimes> firstTimes = new TreeMap<>();
 
@@ -108,8 +110,10 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
+
   /** False if reads are not remembered; see {@code untracked}. */
   private boolean isTracked = true;
+
   private boolean isLeased;
   private Predicate<Refusal> isFinal = any -> false;
 
@@ -118,7 +122,7 @@ final class Reads {
    *
    * @param sources shared by all views of the transaction
    * @param contended the regions in which the first read pins the snapshot; shared, too. If this
-   * snapshot fails to move, it adds the regions that it has read
+   *     snapshot fails to move, it adds the regions that it has read
    */
   Reads(
       Calls calls,

@@ -34,7 +34,7 @@ import java.util.TreeSet;
  *
  * @param location the stored keys of the range, and its partition key if it has only one
  * @param version the version of the homes. A token has it too, and is refused if rows of the table
- * have moved since
+ *     have moved since
  * @param homes all homes that the scan visits, in this order
  * @param home the home that the scan reads now
  * @param slot the slot at which the scan continues
@@ -127,7 +127,7 @@ record ScanCursor(
    * Encodes a position of the scan.
    *
    * @param from the lowest stored key that is still to be read; empty to begin at the start of the
-   * slot
+   *     slot
    */
   private static Bytes token(HomesVersion version, RegionEntry home, Slot slot, Bytes from) {
     return version

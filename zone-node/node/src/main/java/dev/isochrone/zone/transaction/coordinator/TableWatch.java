@@ -26,6 +26,7 @@ import java.util.Set;
 public final class TableWatch {
   private final Calls calls;
   private final int tableId;
+
   /** For each partition, a time when the watch began, which none of its earlier writes exceeds. */
   private final Map<OriginPartition, HlcTimestamp> begin;
 
@@ -48,8 +49,8 @@ public final class TableWatch {
    * the time of the partition's last write to the table.
    *
    * @param hasSkipped whether the lock was granted without the consent of a silent node. If a
-   * leader can't tell whether the table was written, because of a restart, split or merge, the
-   * table counts as written only if this is true
+   *     leader can't tell whether the table was written, because of a restart, split or merge, the
+   *     table counts as written only if this is true
    */
   public Step<Boolean> isWritten(Set<Origin> homes, boolean hasSkipped, TimeLimit deadline) {
     return ask(calls, new Call.LastWrite(tableId, hasSkipped), homes, deadline)

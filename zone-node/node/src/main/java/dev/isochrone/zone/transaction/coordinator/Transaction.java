@@ -93,10 +93,10 @@ public final class Transaction {
    * @param locksAll whether every get and write locks its row
    * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
    * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
-   * the commit does not validate
+   *     the commit does not validate
    * @param failsAlone whether a statement can fail without ending the transaction, as in SQL. The
-   * transaction then stays open after a deadlock, after a commit that meets a closed table, and
-   * with READ COMMITTED also after a conflict
+   *     transaction then stays open after a deadlock, after a commit that meets a closed table, and
+   *     with READ COMMITTED also after a conflict
    */
   public record Options(
       Optional<Region> callerRegion,
@@ -220,13 +220,16 @@ public final class Transaction {
   private View lastView;
 
   private int fragmentCount;
+
   /**
    * When it is rolled back for its age: {@code ageLimit} if it has writes or locks, and otherwise a
    * limit that each statement renews.
    */
   private volatile TimeLimit expiry;
+
   private volatile boolean canExpire = true;
   private volatile boolean canRepeatCommit = true;
+
   /** The refusal for calls after the transaction has ended. */
   private volatile Refusal ended = Refusals.ENDED;
 
@@ -704,11 +707,12 @@ public final class Transaction {
    * Whether another attempt may succeed after this refusal of the commit.
    *
    * <ul>
-   * <li>A changed row qualifies only if it may be one that must merely still exist (see {@code
-   * locate}), and there are no reads without locks.
-   * <li>A scanned range that has moved qualifies only if a split has divided it.
-   * <li>Other conflicts qualify unless their cause lasts: a table lock that may have been lost
-   * ({@code SKIPPED}), a dropped or changed table, or reads that a failover may have reverted.
+   *   <li>A changed row qualifies only if it may be one that must merely still exist (see {@code
+   *       locate}), and there are no reads without locks.
+   *   <li>A scanned range that has moved qualifies only if a split has divided it.
+   *   <li>Other conflicts qualify unless their cause lasts: a table lock that may have been lost
+   *       ({@code SKIPPED}), a dropped or changed table, or reads that a failover may have
+   *       reverted.
    * </ul>
    */
   private boolean mayPass(Refusal refusal) {

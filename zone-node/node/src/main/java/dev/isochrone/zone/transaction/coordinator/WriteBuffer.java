@@ -79,8 +79,10 @@ final class WriteBuffer {
   }
 
   private final PayloadFile payloads;
+
   /** The last write of each row, except for the writes in blocks. */
   private final NavigableMap<StoredKey, BufferedWrite> newest = new TreeMap<>();
+
   /** All writes outside blocks, also the replaced ones, in the order of their numbers. */
   private final List<BufferedWrite> inOrder = new ArrayList<>();
 
@@ -89,6 +91,7 @@ final class WriteBuffer {
 
   /** One shared object for each distinct target, to save memory. */
   private final Map<BufferedWrite.Target, BufferedWrite.Target> targets = new HashMap<>();
+
   private final SchemaVersions schemas = new SchemaVersions();
   private final Set<StoredKey> formerKeys = new HashSet<>();
 
@@ -106,12 +109,15 @@ final class WriteBuffer {
 
   private long nextNumber;
   private int nextSweepSize = SWEPT_WRITES_MIN;
+
   /** The size of the keys and payloads in {@code newest}. */
   private long bytes;
+
   private long keyBytes;
   private long blockWrites;
   private long blockBytes;
   private long heapPayloadBytes;
+
   /**
    * When {@code heapPayloadBytes} reaches this size, the next statement sweeps, and spills if need
    * be.

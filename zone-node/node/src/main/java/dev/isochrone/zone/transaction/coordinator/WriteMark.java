@@ -16,6 +16,7 @@ public final class WriteMark implements AutoCloseable {
    * can have the same number.
    */
   private final List<Long> open;
+
   private final long number;
   private boolean isClosed;
 

@@ -44,11 +44,13 @@ final class CallStreams {
   }
 
   private final Handler handler;
+
   /**
    * Collects the answers that a thread produces in one unit of work, such as applying a log entry,
    * and runs their deferred {@code flush} once at its end.
    */
   private final ResponseBatch batch;
+
   private final Ticker ticker;
   private final Set<Inbound> streams = ConcurrentHashMap.newKeySet();
   private final LongAdder messages = new LongAdder();
@@ -114,12 +116,16 @@ final class CallStreams {
    */
   private final class Inbound implements StreamObserver<Operations> {
     private final ServerCallStreamObserver<OperationAnswers> caller;
+
     /** One object for all answers, because the batch runs equal tasks only once. */
     private final Runnable flush = this::flush;
+
     private final OperationAnswers.Builder unsent = OperationAnswers.newBuilder();
     private int unsentBytes;
+
     /** The calls that were received, and have no answer yet. */
     private int unanswered;
+
     /** Whether the next message has yet to be requested from the caller. */
     private boolean isPaused;
 

@@ -33,7 +33,7 @@ public interface DefinedStatements {
    *
    * @param document empty to delete the row
    * @param isByColumn whether the document has the present names of the SQL columns, instead of the
-   * stored fields. The two differ after {@code RENAME COLUMN}, for example
+   *     stored fields. The two differ after {@code RENAME COLUMN}, for example
    */
   CompletableFuture<Outcome<Key>> write(
       Caller caller,

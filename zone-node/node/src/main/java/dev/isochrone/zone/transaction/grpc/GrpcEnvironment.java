@@ -78,17 +78,22 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
 
   private final NodeParts node;
   private final OperationClients<Operations> streams;
+
   /**
    * The small calls that wait for {@code flush}. It runs at the end of the calling thread's batch
    * of work, such as {@code inOneMessage}, or at once outside a batch.
    */
   private final Queue<Runnable> unsent = new ConcurrentLinkedQueue<>();
+
   /** Always the same object, so that a batch runs it once however often it is deferred. */
   private final Runnable flush = this::flush;
+
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
+
   /** Runs the reads that may block on the disk. */
   private final ExecutorService disk;
+
   /** Runs the file operations of large transactions, so that reads don't wait for them. */
   private final ExecutorService spills;
 
@@ -194,7 +199,7 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
    * its own.
    *
    * @param isLogged whether the call can change a log, so that a lost or invalid answer leaves its
-   * outcome unknown
+   *     outcome unknown
    */
   private record Answer(boolean isLogged, Consumer<Outcome<Reply>> onOutcome)
       implements UnaryCall.Reply<ParticipantReply>, OperationClient.Reply {

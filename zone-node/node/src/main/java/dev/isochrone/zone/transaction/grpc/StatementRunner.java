@@ -76,13 +76,16 @@ final class StatementRunner {
   private final NodeParts node;
   private final Gateway gateway;
   private final Coordinator coordinator;
+
   /**
    * Runs writes and lookups in the tables that SQL defines, so that their constraints and indexes
    * hold.
    */
   private final DefinedStatements defined;
+
   /** Decides whether a request sees the columns of SQL or the stored fields, and converts rows. */
   private final RowViews views;
+
   private final Caller caller;
 
   /** The stream's last transaction, which may have ended. */

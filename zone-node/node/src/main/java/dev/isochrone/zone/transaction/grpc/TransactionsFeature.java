@@ -47,6 +47,7 @@ public final class TransactionsFeature implements NodeFeature {
   private final GrpcEnvironment environment;
   private final Transactions transactions;
   private final CallStreams streams;
+
   /** Counts the calls of coordinators that have not come on a stream. */
   private final LongAdder singleCalls = new LongAdder();
 

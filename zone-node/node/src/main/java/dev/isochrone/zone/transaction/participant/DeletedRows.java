@@ -87,7 +87,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
    * What to list.
    *
    * @param parts if there are any, only these parts of the range are read. They are disjoint, and
-   * each lies within one partition key of this home
+   *     each lies within one partition key of this home
    * @param upTo the list has the deletions up to this time
    * @param homes no rows may have moved since this version
    * @param versionsMax how many of a row's last versions to return
@@ -133,6 +133,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
     final ScanSegment segment;
     final PartitionEntry partition;
     final PartitionReplica leader;
+
     /** Of the rows that were read and are erased already, the one that was erased last. */
     @Nullable KeyedRow lastErasure;
 

@@ -43,6 +43,7 @@ public final class DirectReads implements OwnReplicas {
   private final SnapshotReads reads;
   private final LongAdder rowGets;
   private final LongAdder scans;
+
   /** Until it expires, the followers on this node count as lagging, and are not tried. */
   private volatile TimeLimit lagPause;
 

@@ -117,14 +117,15 @@ public record Homes(LocalNode self, Gateway gateway) {
 
   /**
    * Refuses a row of this home in these cases:
+   *
    * <ul>
-   * <li>The table is dropped, according to the directory or to the partition's log.
-   * <li>This region is leaving the cluster.
-   * <li>A removal of a region or a relocation has brought rows here, and the log has not reached
-   * the same stage as the directory ({@code mayLackRows}).
-   * <li>The log may have lost writes, as after a start on older disks ({@code checkServing}).
-   * <li>The leader may lack earlier versions of the row, or a failover may have taken the row from
-   * this region ({@code checkAtHome}).
+   *   <li>The table is dropped, according to the directory or to the partition's log.
+   *   <li>This region is leaving the cluster.
+   *   <li>A removal of a region or a relocation has brought rows here, and the log has not reached
+   *       the same stage as the directory ({@code mayLackRows}).
+   *   <li>The log may have lost writes, as after a start on older disks ({@code checkServing}).
+   *   <li>The leader may lack earlier versions of the row, or a failover may have taken the row
+   *       from this region ({@code checkAtHome}).
    * </ul>
    */
   private Optional<Refusal> checkHome(LocatedRow row, PartitionReplica leader) {

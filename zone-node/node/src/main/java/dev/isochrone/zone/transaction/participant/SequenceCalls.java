@@ -51,7 +51,7 @@ final class SequenceCalls {
    * @param epoch changes when the sequence is set to another position
    * @param lastCut the home version of the latest failover with a cut; 0 if there is none
    * @param arrival when the leader's replica has last got rows by its start, a split, a merge or a
-   * region's departure
+   *     region's departure
    */
   private record Tenure(
       StoredKey counter,

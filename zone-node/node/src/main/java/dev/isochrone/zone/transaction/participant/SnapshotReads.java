@@ -58,11 +58,11 @@ import java.util.function.IntFunction;
  * here or at a later home ({@code open}):
  *
  * <ol>
- * <li>For a transaction's first read, it confirms that it leads, and raises the time to its log's
- * last write. Later reads need no such confirmation.
- * <li>It closes the time in its log.
- * <li>It checks that the rows are still its own.
- * <li>It waits for the prepares up to that time that write the rows.
+ *   <li>For a transaction's first read, it confirms that it leads, and raises the time to its log's
+ *       last write. Later reads need no such confirmation.
+ *   <li>It closes the time in its log.
+ *   <li>It checks that the rows are still its own.
+ *   <li>It waits for the prepares up to that time that write the rows.
  * </ol>
  *
  * <p>The leader may read at a later time than it was asked for: if the rows came here later, if
@@ -113,7 +113,7 @@ public record SnapshotReads(
    * The first rows of a range.
    *
    * @param cutAfter the last key that was read, if others follow; unrelated to the cut of a
-   * failover
+   *     failover
    * @param lastDeletion a time at or after those of the tombstones that the page leaves out
    */
   record Page(List<KeyedRow> rows, Optional<StoredKey> cutAfter, HlcTimestamp lastDeletion) {}
@@ -251,12 +251,12 @@ public record SnapshotReads(
    * prepares up to the resulting time. The time rises in these steps:
    *
    * <ol>
-   * <li>It rises to the arrival of each table's rows at this replica.
-   * <li>It rises to the floor: the beginning of the tables' history, or the end of a cut that it
-   * falls into. The floor is at most the log's closed time, so that this step needs no further log
-   * entry.
-   * <li>If the time falls into a patch and can't be served there, it rises to the patch's
-   * publication. That time may not be closed yet, so this method closes it, and begins again.
+   *   <li>It rises to the arrival of each table's rows at this replica.
+   *   <li>It rises to the floor: the beginning of the tables' history, or the end of a cut that it
+   *       falls into. The floor is at most the log's closed time, so that this step needs no
+   *       further log entry.
+   *   <li>If the time falls into a patch and can't be served there, it rises to the patch's
+   *       publication. That time may not be closed yet, so this method closes it, and begins again.
    * </ol>
    *
    * <p>The floor that it returns also covers the last published patch, because a patch changes rows
@@ -331,9 +331,9 @@ public record SnapshotReads(
    * two cases:
    *
    * <ul>
-   * <li>History begins after the patch did, and so may lack the rows from before the patch.
-   * <li>The time is after the seal. A leader may have named such a time after the commit was
-   * acknowledged, so the read must not return the old rows.
+   *   <li>History begins after the patch did, and so may lack the rows from before the patch.
+   *   <li>The time is after the seal. A leader may have named such a time after the commit was
+   *       acknowledged, so the read must not return the old rows.
    * </ul>
    *
    * <p>Any other time is only raised to the earliest one that can still be read, after the patches
@@ -367,11 +367,12 @@ public record SnapshotReads(
    * more:
    *
    * <ul>
-   * <li>{@code ofDepartures} covers the rows of regions that have left. It suffices for a time that
-   * already covers the whole region's writes, wherever in the region they were.
-   * <li>{@code ofSlots} also covers splits, merges, and the rows that the replica had at its start.
-   * <li>{@code ofMoves} also covers the moves of homes. It is needed if the table's rows have ever
-   * moved.
+   *   <li>{@code ofDepartures} covers the rows of regions that have left. It suffices for a time
+   *       that already covers the whole region's writes, wherever in the region they were.
+   *   <li>{@code ofSlots} also covers splits, merges, and the rows that the replica had at its
+   *       start.
+   *   <li>{@code ofMoves} also covers the moves of homes. It is needed if the table's rows have
+   *       ever moved.
    * </ul>
    */
   private HlcTimestamp afterArrival(RowArrivals arrivals, int table, HlcTimestamp at, Covers covers)

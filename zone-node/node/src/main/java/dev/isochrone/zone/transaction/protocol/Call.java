@@ -32,18 +32,18 @@ import java.util.Optional;
  * here use these words:
  *
  * <ul>
- * <li>A <b>fragment</b> is a part of a query's plan that runs at the partitions. A <b>piece</b> is
- * a range of rows in one partition that the fragment has yet to read.
- * <li>A <b>participant</b> is a partition whose rows a commit writes or validates. In a two-phase
- * commit, one participant is the <b>primary</b>. It keeps the <b>verdict</b>, the record that the
- * transaction has committed. A commit over regions also has a <b>deputy</b>, a participant in
- * another region that keeps the verdict too.
- * <li>When a region is failed over, other regions inherit its rows. They are its <b>heirs</b>, and
- * a <b>standby</b> is a default heir. Regions replicate asynchronously, so a failover can revert
- * the failed region's latest writes.
- * <li>The directory's <b>home version</b> rises when rows get another home region, and also with
- * loads and DDL. Once a log has <b>frozen</b> a home version, it refuses a prepare that was routed
- * by an older version.
+ *   <li>A <b>fragment</b> is a part of a query's plan that runs at the partitions. A <b>piece</b>
+ *       is a range of rows in one partition that the fragment has yet to read.
+ *   <li>A <b>participant</b> is a partition whose rows a commit writes or validates. In a two-phase
+ *       commit, one participant is the <b>primary</b>. It keeps the <b>verdict</b>, the record that
+ *       the transaction has committed. A commit over regions also has a <b>deputy</b>, a
+ *       participant in another region that keeps the verdict too.
+ *   <li>When a region is failed over, other regions inherit its rows. They are its <b>heirs</b>,
+ *       and a <b>standby</b> is a default heir. Regions replicate asynchronously, so a failover can
+ *       revert the failed region's latest writes.
+ *   <li>The directory's <b>home version</b> rises when rows get another home region, and also with
+ *       loads and DDL. Once a log has <b>frozen</b> a home version, it refuses a prepare that was
+ *       routed by an older version.
  * </ul>
  *
  * <p>A call that "needs" a name in capitals may be sent only once that format feature is on.
@@ -106,11 +106,11 @@ public sealed interface Call {
    * The rows of a range that have their home in the leader's region.
    *
    * @param homes the version of the rows' homes by which the caller has routed the read. The
-   * leader's directory must have the same version, or the read could miss rows that have moved, or
-   * see them twice
+   *     leader's directory must have the same version, or the read could miss rows that have moved,
+   *     or see them twice
    * @param slots the slots whose rows count. A range by tuple is in the order of primary keys,
-   * which mixes the rows of all slots, so it must name the slots to read. The keys of any other
-   * range already say that, and this is then always {@code SlotRange.ALL}
+   *     which mixes the rows of all slots, so it must name the slots to read. The keys of any other
+   *     range already say that, and this is then always {@code SlotRange.ALL}
    */
   record Range(StoredKeyRange keys, HomesVersion homes, SlotRange slots) {
     public Range {
@@ -142,11 +142,11 @@ public sealed interface Call {
    * What all calls of one fragment share.
    *
    * @param colocated the ids of the other tables in which the fragment looks up rows, within the
-   * slots of its pieces
+   *     slots of its pieces
    * @param rowsMax the caller needs only this many rows, so the node may stop once it has them
    * @param copied empty if the fragment runs at the rows' home. Otherwise the fragment reads this
-   * region's copies of the rows of these homes, and any replica may run it. The moment {@code MAX}
-   * then reads the newest versions of the copies
+   *     region's copies of the rows of these homes, and any replica may run it. The moment {@code
+   *     MAX} then reads the newest versions of the copies
    */
   record Job(
       FragmentId id,
@@ -169,7 +169,7 @@ public sealed interface Call {
    *
    * @param fragment the encoded fragment; empty if the caller expects the node to have it
    * @param needsDigests whether the reply must have digests of the ranges that were read, with
-   * which the commit can validate them
+   *     which the commit can validate them
    */
   record Compute(
       Job job,
@@ -210,15 +210,15 @@ public sealed interface Call {
    * Reads rows without locks. Answers with {@link Reply.Rows}.
    *
    * @param lastPatch the time of the last patch of these tables that the caller knows. A patch is
-   * the set of versions that a staged commit writes into a table. If the leader knows a later
-   * patch, it refuses, because the patched rows may need table definitions that the caller lacks
+   *     the set of versions that a staged commit writes into a table. If the leader knows a later
+   *     patch, it refuses, because the patched rows may need table definitions that the caller
+   *     lacks
    */
   record Get(List<StoredKey> keys, Moment moment, HlcTimestamp lastPatch) implements Call {}
 
   /**
-   * Reads the first rows of a range. Answers with {@link Reply.Rows}. The call needs
-   * {@code ORDERED_READS} if it scans backwards, has its own {@code bytesMax}, or reads a range by
-   * tuple.
+   * Reads the first rows of a range. Answers with {@link Reply.Rows}. The call needs {@code
+   * ORDERED_READS} if it scans backwards, has its own {@code bytesMax}, or reads a range by tuple.
    *
    * @param bytesMax the answer ends with the row that brings it to this size
    */
@@ -235,28 +235,28 @@ public sealed interface Call {
    * or a range has changed.
    *
    * @param rows one check for each row that was read: the row must still have the same version, or,
-   * for a presence check, still exist
+   *     for a presence check, still exist
    */
   record Recheck(List<Mutation> rows, List<RangeRead> ranges, HlcTimestamp at) implements Call {}
 
   /**
-   * Locks rows in the order of {@code keys}, and reads their newest versions. Answers with
-   * {@link Reply.Locked}. If another transaction holds a row for longer than {@code patience}, the
-   * answer is {@link Reply.Waiting} with the holders. The caller then repeats the call, and keeps
-   * its place in the row's queue.
+   * Locks rows in the order of {@code keys}, and reads their newest versions. Answers with {@link
+   * Reply.Locked}. If another transaction holds a row for longer than {@code patience}, the answer
+   * is {@link Reply.Waiting} with the holders. The caller then repeats the call, and keeps its
+   * place in the row's queue.
    *
    * <p>A statement may lock a key before it has read the row. If another transaction is just
    * inserting that key, the statement has no committed row to wait for. It avoids this wait with
    * {@code skipsAbsent}.
    *
    * @param patience how long the leader waits for a locked row before it answers. With zero, the
-   * leader locks only the free rows, and lists the others as skipped
+   *     leader locks only the free rows, and lists the others as skipped
    * @param skipsAbsent whether the leader waits only for a row that it knows to exist. If the row
-   * that blocks the call is absent, or only the disk could tell, the leader acts as with zero
-   * patience: it skips all rows of the call that others hold
+   *     that blocks the call is absent, or only the disk could tell, the leader acts as with zero
+   *     patience: it skips all rows of the call that others hold
    * @param needsLeader whether the leader must confirm that it still leads. The coordinator asks
-   * for that after a change of leaders, because the new leader would not know the former leader's
-   * grant
+   *     for that after a change of leaders, because the new leader would not know the former
+   *     leader's grant
    */
   record Acquire(
       TransactionId id,
@@ -280,7 +280,7 @@ public sealed interface Call {
    * leader lowers the lock on A again, and takes the transaction out of the queue for B.
    *
    * @param kept for each row, the mode that the transaction keeps; NONE releases the lock. The call
-   * never raises a lock, and it ends the transaction's waits for all these rows
+   *     never raises a lock, and it ends the transaction's waits for all these rows
    */
   record Weaken(TransactionId id, Map<StoredKey, RowLockMode> kept) implements Call {}
 
@@ -321,11 +321,11 @@ public sealed interface Call {
    * The leader then does two more things:
    *
    * <ul>
-   * <li>It begins to refuse the skipped node's writes to the table, and waits until the writes that
-   * are already in its own queue are applied. So no such write can follow the answer.
-   * <li>It counts the last arrival of slots at its replica, by a restart, split or merge, as a
-   * write. The replica remembers only the writes that it has applied since then, and the skipped
-   * node may have written the table just before.
+   *   <li>It begins to refuse the skipped node's writes to the table, and waits until the writes
+   *       that are already in its own queue are applied. So no such write can follow the answer.
+   *   <li>It counts the last arrival of slots at its replica, by a restart, split or merge, as a
+   *       write. The replica remembers only the writes that it has applied since then, and the
+   *       skipped node may have written the table just before.
    * </ul>
    *
    * @param hasSkipped whether the table lock has skipped a node
@@ -340,9 +340,9 @@ public sealed interface Call {
    * writes the rows. Answers with {@link Reply.Done}.
    *
    * @param isRepeated whether an earlier attempt may have been applied. The leader then takes no
-   * row locks, because that attempt may already have released them
+   *     row locks, because that attempt may already have released them
    * @param after the write must get a later time than this, the latest time of the transaction's
-   * reads. A value other than MIN needs {@code WRITES_AFTER_READS}
+   *     reads. A value other than MIN needs {@code WRITES_AFTER_READS}
    */
   record Write(TransactionId id, RowCommand.Write command, boolean isRepeated, HlcTimestamp after)
       implements Call {
@@ -354,8 +354,8 @@ public sealed interface Call {
   /**
    * Commits a small transaction whose participants all share one Raft log. These partitions have
    * the same leader, so they need no two phases: the leader checks the conditions in each
-   * partition, and then logs one entry that writes the rows of all of them. The call needs
-   * {@code JOINT_WRITES}.
+   * partition, and then logs one entry that writes the rows of all of them. The call needs {@code
+   * JOINT_WRITES}.
    *
    * <p>Answers with {@link Reply.Done}, and is refused if a row has changed since the transaction
    * read it. {@link Reply.Aborted} says that the call had no effect for another reason, and the
@@ -366,7 +366,7 @@ public sealed interface Call {
    *
    * @param owner the transaction that holds the row locks
    * @param after the write must get a later time than this, the latest time of the transaction's
-   * reads
+   *     reads
    */
   record Joint(TransactionId owner, JointWrite command, HlcTimestamp after) implements Call {}
 
@@ -377,20 +377,20 @@ public sealed interface Call {
    *
    * @param commit the id of the staged commit or load
    * @param homes the version of the homes by which the caller has routed the rows. The leader
-   * refuses if its directory has another version
+   *     refuses if its directory has another version
    */
   record Bulk(String commit, HomesVersion homes, RowBlock block) implements Call {}
 
   /**
    * Runs the first phase of a two-phase commit at one participant. The leader logs the command,
    * which locks the rows and ranges, and stores the writes without showing them. It then confirms
-   * that the ranges which the transaction has scanned there have not changed. Answers with
-   * {@link Reply.Done}.
+   * that the ranges which the transaction has scanned there have not changed. Answers with {@link
+   * Reply.Done}.
    *
-   * <p>After a conflict, a transaction may keep its row locks and try to commit again
-   * ({@code Transaction.tryCommit}). Each such attempt has a new id, so that the partitions can
-   * abort the attempt without ending the transaction. The command then has the id of the attempt,
-   * and {@code owner} has the id of the transaction. Otherwise the two ids are equal.
+   * <p>After a conflict, a transaction may keep its row locks and try to commit again ({@code
+   * Transaction.tryCommit}). Each such attempt has a new id, so that the partitions can abort the
+   * attempt without ending the transaction. The command then has the id of the attempt, and {@code
+   * owner} has the id of the transaction. Otherwise the two ids are equal.
    *
    * <p>{@code unchecked} protects foreign keys. For example, a transaction deletes a customer,
    * searches for the customer's orders, and finds none. Another commit then inserts an order, which
@@ -400,10 +400,11 @@ public sealed interface Call {
    *
    * @param owner the transaction that holds the row locks
    * @param unchecked the parent rows that the commit removes, each with the time at which the
-   * transaction searched for its children. No other commit may have checked the row since that time
+   *     transaction searched for its children. No other commit may have checked the row since that
+   *     time
    * @param awaited before it prepares, the leader waits until its region's standbys have the
-   * versions up to this time, as in {@link AwaitStandbys}. MIN asks for no wait, and any other
-   * value needs {@code SHORT_COMMITS}
+   *     versions up to this time, as in {@link AwaitStandbys}. MIN asks for no wait, and any other
+   *     value needs {@code SHORT_COMMITS}
    */
   record Prepare(
       TransactionCommand.Prepare command,
@@ -414,10 +415,10 @@ public sealed interface Call {
       implements Call {}
 
   /**
-   * Keeps an unused table empty in one partition. The leader logs a
-   * {@linkplain TransactionCommand.Prepare#hold hold}, which keeps all writers from the table until
-   * the log freezes a later home version. The leader refuses if the partition stores a row of the
-   * table, or even a deletion. Answers with a {@link Reply.Rows} that names the partition's slots.
+   * Keeps an unused table empty in one partition. The leader logs a {@linkplain
+   * TransactionCommand.Prepare#hold hold}, which keeps all writers from the table until the log
+   * freezes a later home version. The leader refuses if the partition stores a row of the table, or
+   * even a deletion. Answers with a {@link Reply.Rows} that names the partition's slots.
    */
   record Hold(TransactionId id, int tableId, HomesVersion homes) implements Call {}
 
@@ -445,11 +446,12 @@ public sealed interface Call {
    * Logs one of the five commands that can follow the prepares of a two-phase commit:
    *
    * <ul>
-   * <li>COMMIT stores the verdict at the primary or the deputy.
-   * <li>DECIDE tells a participant the outcome. The participant writes or drops its prepared rows.
-   * <li>FORGET removes the verdict and the intents, once no participant or heir can need them.
-   * <li>PROMISE stores a promise, as explained below.
-   * <li>RELEASE removes the promise, once the primary has ended the transaction.
+   *   <li>COMMIT stores the verdict at the primary or the deputy.
+   *   <li>DECIDE tells a participant the outcome. The participant writes or drops its prepared
+   *       rows.
+   *   <li>FORGET removes the verdict and the intents, once no participant or heir can need them.
+   *   <li>PROMISE stores a promise, as explained below.
+   *   <li>RELEASE removes the promise, once the primary has ended the transaction.
    * </ul>
    *
    * <p>If the primary or the deputy stays silent, the other of the two can't decide alone, so
@@ -459,13 +461,13 @@ public sealed interface Call {
    * records that the directory may have a decision, which must be removed later.
    *
    * <p>COMMIT and DECIDE answer with {@link Reply.Done} if the transaction has committed at this
-   * partition, with {@link Reply.Aborted} if the partition has dropped its writes, and with
-   * {@link Reply.Unknown} if the partition can't tell. PROMISE answers as {@link Inquire} does.
-   * FORGET and RELEASE answer with {@code Done}.
+   * partition, with {@link Reply.Aborted} if the partition has dropped its writes, and with {@link
+   * Reply.Unknown} if the partition can't tell. PROMISE answers as {@link Inquire} does. FORGET and
+   * RELEASE answer with {@code Done}.
    *
    * @param owner the transaction that holds the row locks, if the command has the id of an attempt
-   * (see {@link Prepare}). The leader releases the owner's locks only if the attempt commits,
-   * because the owner may otherwise try again
+   *     (see {@link Prepare}). The leader releases the owner's locks only if the attempt commits,
+   *     because the owner may otherwise try again
    */
   record Conclude(TransactionCommand command, Optional<TransactionId> owner) implements Call {
     /** Creates a call that releases only the locks held under the command's own id. */
@@ -525,7 +527,8 @@ public sealed interface Call {
    * succeed after the answer {@code Aborted}. The caller rules this out with {@code frozen}.
    *
    * @param frozen the leader refuses the call until its log has frozen this home version. From then
-   * on, the log refuses a delayed PREPARE that an older directory has routed. 0 demands no freeze
+   *     on, the log refuses a delayed PREPARE that an older directory has routed. 0 demands no
+   *     freeze
    */
   record Inquire(TransactionId id, int frozen) implements Call {}
 

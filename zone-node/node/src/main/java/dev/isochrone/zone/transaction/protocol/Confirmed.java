@@ -14,7 +14,7 @@ import java.util.List;
  * several.
  *
  * @param slots the slots that these partitions served, even if the directory's layout differs; none
- * below the format level of {@code LOCK_MODES}
+ *     below the format level of {@code LOCK_MODES}
  */
 public record Confirmed(List<Integer> partitions, List<SlotRange> slots) {
   public static final Confirmed NONE = new Confirmed(List.of(), List.of());

@@ -76,7 +76,7 @@ public record Piece(int partition, SlotRange slots, StoredKeyRange keys, long sk
    * What remains after a page whose last row had this key.
    *
    * @param unfinished 0 if that row is complete. Otherwise the number of its joined rows so far,
-   * and the rest begins with that row again
+   *     and the rest begins with that row again
    */
   public Piece after(StoredKey key, long unfinished) {
     return new Piece(

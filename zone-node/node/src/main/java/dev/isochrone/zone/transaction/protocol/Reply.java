@@ -25,7 +25,7 @@ public sealed interface Reply {
    * @param at the time as of which the leader has read
    * @param since the rows were the same from this time until {@code at}
    * @param confirmed the partitions for which {@code at} is late enough that a snapshot at this
-   * time has all their acknowledged writes; none unless the leader was asked to confirm that
+   *     time has all their acknowledged writes; none unless the leader was asked to confirm that
    * @param cutAfter the last key that was read, if the answer had no room for all
    */
   record Rows(
@@ -52,7 +52,7 @@ public sealed interface Reply {
    * only the first part of them. The times are as in {@link Rows}.
    *
    * @param covered the part that was read, if the call needs digests, by which a commit later
-   * checks that the rows have not changed
+   *     checks that the rows have not changed
    * @param rest the part that is still unread
    */
   record Computed(
@@ -83,7 +83,7 @@ public sealed interface Reply {
    * time of the rows is not before the commit of any former holder.
    *
    * @param skipped the rows that were not locked, because others hold them and the call did not
-   * wait
+   *     wait
    * @param keyChangedAt no update has moved a row away from one of these keys after this time
    */
   record Locked(Rows rows, List<StoredKey> skipped, HlcTimestamp keyChangedAt) implements Reply {}

@@ -200,15 +200,16 @@ public record Routes(Directory directory) {
    * as well, in the order of the code:
    *
    * <ul>
-   * <li>The number of removed regions differs.
-   * <li>This directory is older than that version, and so can't tell.
-   * <li>The directory was restored, and may have forgotten moves. A restore shows as a jump of the
-   * home version by {@code SKIPPED_BY_RESTORE}, which is far more than a server ever lags.
-   * <li>A failover since that version is open.
-   * <li>The table has had a relocation since. A relocation makes the home version the version of
-   * the table's rule, so the two can be compared.
-   * <li>Some rows of the table have moved since: their home epoch is the home version of their
-   * move.
+   *   <li>The number of removed regions differs.
+   *   <li>This directory is older than that version, and so can't tell.
+   *   <li>The directory was restored, and may have forgotten moves. A restore shows as a jump of
+   *       the home version by {@code SKIPPED_BY_RESTORE}, which is far more than a server ever
+   *       lags.
+   *   <li>A failover since that version is open.
+   *   <li>The table has had a relocation since. A relocation makes the home version the version of
+   *       the table's rule, so the two can be compared.
+   *   <li>Some rows of the table have moved since: their home epoch is the home version of their
+   *       move.
    * </ul>
    */
   public boolean hasMoved(TableSpec table, HomesVersion since) {

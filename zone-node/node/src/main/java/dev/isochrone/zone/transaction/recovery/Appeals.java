@@ -28,7 +28,7 @@ public final class Appeals {
    *
    * @param wanted the outcome to propose: a commit with its time, or an abort
    * @param homeVersion the directory records nothing if it was restored since this version, because
-   * it may then have forgotten an earlier ruling
+   *     it may then have forgotten an earlier ruling
    * @param promise logs the promise; returns the outcome if that is known without a ruling
    */
   record Appeal(

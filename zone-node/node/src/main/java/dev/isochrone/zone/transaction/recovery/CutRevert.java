@@ -52,12 +52,12 @@ import java.util.stream.Collectors;
  * any point. Never blocks.
  *
  * <ol>
- * <li>It learns which of the partition's intents have committed. A commit over several regions
- * leaves a copy of each region's writes, an <b>intent</b>, with that region's standby, so that the
- * commit survives a failover.
- * <li>It takes the inherited rows of transactional tables back to the cut. The undone versions
- * become conflict records, unless the next step writes them again.
- * <li>It completes the committed intents by writing their rows.
+ *   <li>It learns which of the partition's intents have committed. A commit over several regions
+ *       leaves a copy of each region's writes, an <b>intent</b>, with that region's standby, so
+ *       that the commit survives a failover.
+ *   <li>It takes the inherited rows of transactional tables back to the cut. The undone versions
+ *       become conflict records, unless the next step writes them again.
+ *   <li>It completes the committed intents by writing their rows.
  * </ol>
  */
 record CutRevert(

@@ -65,7 +65,7 @@ public final class Cuts {
    * is refused, but the revert goes on, and the controller's next call joins it.
    *
    * @param homeVersion that of the controller; refused unless this node's directory has it, and the
-   * partition has frozen it
+   *     partition has frozen it
    */
   public Step<CutAnswer> answer(int partition, Cut cut, int homeVersion) throws RefusedException {
     PartitionReplica leader =

@@ -85,16 +85,21 @@ public final class Recovery {
   private final class Watch {
     /** After this, the primary aborts its prepare even if the coordinator still answers. */
     final TimeLimit preparedLimit = calls.in(PREPARED_MAX);
+
     final long begunNanos = preparedLimit.ticker().nanos();
+
     /** When the next attempt is due. */
     volatile TimeLimit next = calls.in(PAUSE);
+
     /**
      * After this, a silent coordinator counts as dead, and a hold as stuck. Each answer of the
      * coordinator restarts it.
      */
     volatile TimeLimit silenceLimit = calls.in(SILENCE_MAX);
+
     /** After this, an attempt may appeal. Each attempt that is not refused restarts it. */
     volatile TimeLimit doubtLimit = calls.in(DOUBT_MAX);
+
     volatile boolean isAsking;
 
     /** Why the last attempt failed; empty if it did not. */

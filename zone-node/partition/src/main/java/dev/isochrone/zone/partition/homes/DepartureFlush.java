@@ -85,16 +85,16 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
    * they may need changes that are not in it. That is so if:
    *
    * <ul>
-   * <li>the partition has started from older disks, and lacks changes that it had already sent.
-   * That lasts until the rows are restored, or an operator accepts the loss;
-   * <li>it has given all its slots away in a merge, so that its identity is empty;
-   * <li>a departure is <b>sealed</b>, so that nothing more is taken from that region, and the
-   * partition is still <b>relaying</b>. Each region may have another part of the sealed region's
-   * last changes, so the partition goes through its rows, and puts that region's versions into its
-   * own outbox;
-   * <li>a peer still needs a copy of all rows. Either the outbox keeps no changes for that peer (it
-   * is unknown, or not {@code ACTIVE}), or the copy has begun, and not all rows are in the outbox
-   * yet.
+   *   <li>the partition has started from older disks, and lacks changes that it had already sent.
+   *       That lasts until the rows are restored, or an operator accepts the loss;
+   *   <li>it has given all its slots away in a merge, so that its identity is empty;
+   *   <li>a departure is <b>sealed</b>, so that nothing more is taken from that region, and the
+   *       partition is still <b>relaying</b>. Each region may have another part of the sealed
+   *       region's last changes, so the partition goes through its rows, and puts that region's
+   *       versions into its own outbox;
+   *   <li>a peer still needs a copy of all rows. Either the outbox keeps no changes for that peer
+   *       (it is unknown, or not {@code ACTIVE}), or the copy has begun, and not all rows are in
+   *       the outbox yet.
    * </ul>
    */
   private Optional<Refusal> checkAllInOutbox(PartitionMetadata metadata, List<Peer> peers) {

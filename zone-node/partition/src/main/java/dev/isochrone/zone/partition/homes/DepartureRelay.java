@@ -49,7 +49,7 @@ public final class DepartureRelay {
    * effect.
    *
    * @return completes when they are in the outbox or were refused; call this method again then.
-   * Empty if there is nothing to do now, for example because the peers must catch up first
+   *     Empty if there is nothing to do now, for example because the peers must catch up first
    */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     PartitionMetadata metadata = replica.metadata();

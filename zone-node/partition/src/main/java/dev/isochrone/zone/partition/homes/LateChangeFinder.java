@@ -71,13 +71,13 @@ public record LateChangeFinder(Region region, Directory directory) {
    * Builds the command that applies a batch, or refuses the batch for now in three cases:
    *
    * <ul>
-   * <li>It has late changes for an open cut, one whose heirs have not finished reverting. The
-   * cursor would pass versions that are not in the rows.
-   * <li>It has changes to rows that the failover has taken, and the sender does not know of its
-   * failover. The sender would count the acknowledgement for write concerns, and would not obey
-   * {@link HeirsFirst}, by which a failed-over region sends its last writes to their heirs before
-   * any other region.
-   * <li>The sender is failed over, and knows newer homes than this node.
+   *   <li>It has late changes for an open cut, one whose heirs have not finished reverting. The
+   *       cursor would pass versions that are not in the rows.
+   *   <li>It has changes to rows that the failover has taken, and the sender does not know of its
+   *       failover. The sender would count the acknowledgement for write concerns, and would not
+   *       obey {@link HeirsFirst}, by which a failed-over region sends its last writes to their
+   *       heirs before any other region.
+   *   <li>The sender is failed over, and knows newer homes than this node.
    * </ul>
    *
    * <p>A batch's freeze shows which home version its sender knows.

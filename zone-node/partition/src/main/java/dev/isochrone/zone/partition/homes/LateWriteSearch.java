@@ -56,7 +56,7 @@ public final class LateWriteSearch {
    * @param failedAt the home version of the failover
    * @param own this partition, whose slots the pass covers
    * @param tables by the id of a table, the former homes of this region's rows. Each has the last
-   * home version at which it lost some of these rows
+   *     home version at which it lost some of these rows
    */
   private record Task(
       Region asked,

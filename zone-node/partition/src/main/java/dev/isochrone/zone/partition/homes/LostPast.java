@@ -18,9 +18,9 @@ import java.util.Optional;
  *
  * @param base the last version whose content is from before the lost one
  * @param reachesBack whether history reaches back to before the lost version. If it does, an empty
- * base means that the row did not exist
+ *     base means that the row did not exist
  * @param isCompleted whether an heir has written the row for the same commit, so that the write has
- * survived
+ *     survived
  */
 public record LostPast(Optional<RowVersion> base, boolean reachesBack, boolean isCompleted) {
   private static final int PAGE = 256;

@@ -44,6 +44,7 @@ public final class LostVersions {
   private final Deque<StoredKey> keys = new ArrayDeque<>();
   private Optional<StoredKey> lastKey = Optional.empty();
   private boolean hasAllKeys;
+
   /**
    * The remaining versions of the row that is being listed; null before the first row and at the
    * end.
@@ -54,7 +55,7 @@ public final class LostVersions {
    * Begins the list. The cut must have a time.
    *
    * @param failed the region that was failed over. Its versions after the cut's time are the lost
-   * ones
+   *     ones
    * @param isInherited selects the rows to list: those that the failover has given to an heir
    */
   public LostVersions(
@@ -128,6 +129,7 @@ public final class LostVersions {
   private final class Versions {
     private final StoredKey key;
     private final Deque<StoredRow> page = new ArrayDeque<>();
+
     /**
      * The next page is below this version. Versions are ordered by home epoch first, and {@code
      * cut.since()} is the home version of the failover. So the first bound leaves out all that the

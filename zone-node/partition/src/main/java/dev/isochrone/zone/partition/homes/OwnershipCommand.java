@@ -60,7 +60,7 @@ public sealed interface OwnershipCommand extends Command {
    * begins.
    *
    * @param seals the number of the relay: how many departed regions are sealed. Each new seal
-   * begins the relay again
+   *     begins the relay again
    */
   record Relay(int seals, RowStep step) implements OwnershipCommand {
 
@@ -103,8 +103,8 @@ public sealed interface OwnershipCommand extends Command {
    * Sends rows once more, to the regions that become their holders by a departure or a relocation.
    *
    * @param rows each with its newest version. After a departure, a row that has changed since is
-   * left out, because its next version is sent anyway. That also lets the leader know how large the
-   * entry's changes get
+   *     left out, because its next version is sent anyway. That also lets the leader know how large
+   *     the entry's changes get
    */
   record HandOver(List<RowKey> rows) implements OwnershipCommand {
 

@@ -116,14 +116,15 @@ public final class RelocationWork {
   /**
    * Whether the work of the stage may begin. A pass sees each row only once, so the partition must
    * have all its rows, and their holders must be settled:
+   *
    * <ul>
-   * <li>The leader is ready, is not still copying its rows after a split, and has no loss of
-   * changes to repair.
-   * <li>Its region is still in the cluster, and no departure is pending. A departure sends rows to
-   * regions that don't hold them yet.
-   * <li>No cut is open, whose heirs would still revert rows.
-   * <li>The partition has all that any region wrote before its freeze for this stage, with the
-   * outcomes of the transactions that were prepared by then.
+   *   <li>The leader is ready, is not still copying its rows after a split, and has no loss of
+   *       changes to repair.
+   *   <li>Its region is still in the cluster, and no departure is pending. A departure sends rows
+   *       to regions that don't hold them yet.
+   *   <li>No cut is open, whose heirs would still revert rows.
+   *   <li>The partition has all that any region wrote before its freeze for this stage, with the
+   *       outcomes of the transactions that were prepared by then.
    * </ul>
    */
   private boolean isDue(Directory current, Relocation relocation, PartitionMetadata metadata) {

@@ -70,17 +70,18 @@ public final class RowHandOver {
 
   /**
    * Proposes the next rows for the outbox. A pass waits in these cases:
+   *
    * <ul>
-   * <li>This replica does not lead, or its log lacks a pending departure.
-   * <li>The cut of a failover may be open, because an heir refuses the failed region's versions
-   * meanwhile.
-   * <li>Learners might drop the rows; see {@code mayBeForgotten}.
-   * <li>This region's own departure is sealed, which means that the other regions have no links to
-   * it any more.
+   *   <li>This replica does not lead, or its log lacks a pending departure.
+   *   <li>The cut of a failover may be open, because an heir refuses the failed region's versions
+   *       meanwhile.
+   *   <li>Learners might drop the rows; see {@code mayBeForgotten}.
+   *   <li>This region's own departure is sealed, which means that the other regions have no links
+   *       to it any more.
    * </ul>
    *
    * @return completes when the rows are in the outbox or were refused; call this method again then.
-   * Empty if there is nothing to do now
+   *     Empty if there is nothing to do now
    */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     Directory current = directory.get();
@@ -188,6 +189,7 @@ public final class RowHandOver {
     private final Set<Source> sources = new HashSet<>();
     private final RowPass rows = new RowPass(replica, (metadata, row) -> choose(row));
     private final List<RowKey> chosen = new ArrayList<>();
+
     /** The stored key up to which the rows are in the outbox; empty at the beginning. */
     private volatile Bytes position = Bytes.EMPTY;
 

@@ -41,14 +41,17 @@ final class TablePass {
   private final Region region;
   private final Relocation relocation;
   private final int tableId;
+
   /**
    * Reads the table's next rows, and adds those that pass {@code isChosen} to {@code chosen}. In
    * COPY, it pauses while the peers lack too much of the outbox. FORGET sends no rows, and avoids
    * the pause by passing {@code Long.MAX_VALUE} as the acknowledged position.
    */
   private final RowPass rows;
+
   /** The rows of the present step that are to be handed over or removed. */
   private final List<RowKey> chosen = new ArrayList<>();
+
   private Predicate<StoredKey> isChosen = key -> false;
 
   // How far the pass has come. These are written when a step has been applied.

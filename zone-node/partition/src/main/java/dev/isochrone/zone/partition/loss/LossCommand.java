@@ -54,7 +54,8 @@ public sealed interface LossCommand extends Command {
    *
    * @param position the peer's position
    * @param replaced whether the outbox has another change at that position. Otherwise the outbox
-   * ends before it, which apply verifies, because the leader may not have applied its whole log yet
+   *     ends before it, which apply verifies, because the leader may not have applied its whole log
+   *     yet
    */
   record ChangesLost(Origin peer, long position, boolean replaced) implements LossCommand {
 
@@ -220,7 +221,7 @@ public sealed interface LossCommand extends Command {
    * that came back from another peer.
    *
    * @param layoutVersion the layout version of the slots that were restored. The command has no
-   * effect if a merge of partitions has added other slots since
+   *     effect if a merge of partitions has added other slots since
    */
   record EndRestore(long position, long layoutVersion) implements LossCommand {
 

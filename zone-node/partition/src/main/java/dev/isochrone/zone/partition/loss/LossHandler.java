@@ -115,12 +115,13 @@ public final class LossHandler {
    * lack some that came back from another peer.
    *
    * <p>The command has no effect in three cases:
+   *
    * <ul>
-   * <li>The loss at its position is not the present one.
-   * <li>The layout version is no longer that of the restored slots. A merge may have added slots
-   * that were not restored.
-   * <li>The partition is still taking over the slots of another one ({@code isTaking}). The copy
-   * for the peers would miss the rows that are yet to come.
+   *   <li>The loss at its position is not the present one.
+   *   <li>The layout version is no longer that of the restored slots. A merge may have added slots
+   *       that were not restored.
+   *   <li>The partition is still taking over the slots of another one ({@code isTaking}). The copy
+   *       for the peers would miss the rows that are yet to come.
    * </ul>
    */
   ApplyResult endRestore(LossCommand.EndRestore end) {

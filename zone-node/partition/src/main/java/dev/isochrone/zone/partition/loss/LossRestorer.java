@@ -59,6 +59,7 @@ public final class LossRestorer {
   private final Reporter reporter;
   private final SortedMap<Origin, RowPull> passes = new TreeMap<>();
   private Optional<Task> task = Optional.empty();
+
   /** The partition's closed timestamp when this replica began the task. */
   private HlcTimestamp begunAt = HlcTimestamp.MIN;
 

@@ -46,7 +46,7 @@ import java.util.function.Supplier;
  * late writes.
  *
  * @param changes copies of rows, each followed by its conflict records; their sequences mean
- * nothing
+ *     nothing
  * @param next the key at which the next page begins; empty after the last page
  * @param homeVersion the last one that the answering log has frozen
  * @param last the page covers the query's slots up to this one; other partitions have the rest

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param lineage the partition's stored record of losses and unverified gaps, from the same state
  * @param gaps the gaps that this replica has seen, the newest first
  * @param start when this replica was opened. It stays until the log has closed a later time. If it
- * then lies in a gap, it stays until the lineage has stored that gap
+ *     then lies in a gap, it stays until the lineage has stored that gap
  */
 public record TimeGaps(
     HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps, Optional<HlcTimestamp> start) {

@@ -87,7 +87,7 @@ public sealed interface OutboxCommand extends Command {
    * all of them. A copy is named by its begin: the outbox's last sequence at that moment.
    *
    * @param former the begin of the copy that this one replaces, or {@link #NONE}. If the peer has
-   * another copy, this command has no effect, because several links may report the same gap
+   *     another copy, this command has no effect, because several links may report the same gap
    */
   record BeginCopy(Origin peer, long former) implements OutboxCommand {
 

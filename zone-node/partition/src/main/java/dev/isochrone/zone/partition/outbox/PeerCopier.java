@@ -102,14 +102,16 @@ public final class PeerCopier {
 
   /**
    * Whether this region sends a row with a home. It does in three cases:
+   *
    * <ul>
-   * <li>It is the <b>owner</b>, the region that is responsible for the row's version. That is the
-   * writer, unless the writer is leaving or has left the cluster; then {@code owners} decides.
-   * <li>The owner is leaving or has left the cluster itself.
-   * <li>The row may have moved, and {@code sendsMoved} says that this region sends it. A row may
-   * have moved if its version has a home epoch from {@code HomeVersions.FIRST} on, which only a
-   * change of homes gives, if its writer is leaving or has left, or if a relocation has changed its
-   * table's rule.
+   *   <li>It is the <b>owner</b>, the region that is responsible for the row's version. That is the
+   *       writer, unless the writer is leaving or has left the cluster; then {@code owners}
+   *       decides.
+   *   <li>The owner is leaving or has left the cluster itself.
+   *   <li>The row may have moved, and {@code sendsMoved} says that this region sends it. A row may
+   *       have moved if its version has a home epoch from {@code HomeVersions.FIRST} on, which only
+   *       a change of homes gives, if its writer is leaving or has left, or if a relocation has
+   *       changed its table's rule.
    * </ul>
    */
   private boolean isOwn(PartitionMetadata metadata, ActiveRule rule, KeyedRow row) {

@@ -7,10 +7,10 @@ import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.MultiMasterRows;
 import dev.isochrone.zone.partition.rows.OutboxAppender;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -23,12 +23,12 @@ import java.util.Set;
  * them. Used by the apply thread. There are five occasions:
  *
  * <ul>
- * <li>{@code copy}: a peer needs a copy of all rows, for example because it has just joined.
- * <li>{@code relay}: a region has <b>departed</b> (left the cluster, or was declared lost), and
- * some peers may lack its last writes.
- * <li>{@code resend}: a peer lacks a version of a multi-master row.
- * <li>{@code handOver}: regions become holders of a row, by a departure or a relocation.
- * <li>{@code inherit}: another partition merges into this one.
+ *   <li>{@code copy}: a peer needs a copy of all rows, for example because it has just joined.
+ *   <li>{@code relay}: a region has <b>departed</b> (left the cluster, or was declared lost), and
+ *       some peers may lack its last writes.
+ *   <li>{@code resend}: a peer lacks a version of a multi-master row.
+ *   <li>{@code handOver}: regions become holders of a row, by a departure or a relocation.
+ *   <li>{@code inherit}: another partition merges into this one.
  * </ul>
  *
  * <p>Multi-master rows are sent with all their versions, because a version of this region may have

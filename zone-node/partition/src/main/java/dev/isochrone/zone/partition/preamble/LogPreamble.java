@@ -36,10 +36,10 @@ import java.util.TreeSet;
  * @param split the steps of splits and merges that the directory expects of the partition
  * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
  * @param checksStart whether peers must confirm after a start that the log's disks are not older
- * ones; false while servers of 0.2.0 may read the log
+ *     ones; false while servers of 0.2.0 may read the log
  * @param witnesses the peers for which such a start waits: those that {@linkplain
- * HomeVersions#counts count}, which leaves out most failed-over regions. Unrelated to witness
- * regions, which store no rows
+ *     HomeVersions#counts count}, which leaves out most failed-over regions. Unrelated to witness
+ *     regions, which store no rows
  */
 public record LogPreamble(
     PartitionIdentity identity,

@@ -28,6 +28,7 @@ public final class MissingRules {
 
   /** The ids of the tables whose rules may differ. */
   private final Set<Integer> unsettled = new TreeSet<>();
+
   private Collection<ActiveRule> lastPlanned = List.of();
   private Collection<ActiveRule> lastLogged = List.of();
 

@@ -75,11 +75,13 @@ final class GroupCommit {
   }
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
+
   /** A shared batch below this size is small; see {@code submitShared}. */
   private static final int SMALL_BYTES = 2 << 10;
 
   private final Limits limits;
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
+
   /** Supplies the command that each new entry must begin with, if there is one. */
   private final Supplier<Optional<Command>> first;
 
@@ -102,6 +104,7 @@ final class GroupCommit {
 
   /** The calls of {@code pump} that no round has handled yet; 0 while no thread is pumping. */
   private final AtomicInteger pumpRequests = new AtomicInteger();
+
   private final ResponseBatch responseBatch;
   private final Runnable pump = this::pump;
 

@@ -56,14 +56,16 @@ final class JointChecks {
 
     /**
      * Whether a command that precedes the joint write in the log could change the check's result.
+     *
      * <ul>
-     * <li>A write, joint or not, could if it uses the same sequence of the session, or writes a row
-     * of the share. A joint write has no {@code Check} here if this partition has no share in it.
-     * <li>A prepare could if it locks a row of the share. Its ranges are not compared, so any range
-     * counts.
-     * <li>A remote batch could if it changes a row of the share. It also counts if it may have late
-     * writes of a failed region ({@code usesTimestamp}).
-     * <li>A bulk write counts if it is for a table of the share.
+     *   <li>A write, joint or not, could if it uses the same sequence of the session, or writes a
+     *       row of the share. A joint write has no {@code Check} here if this partition has no
+     *       share in it.
+     *   <li>A prepare could if it locks a row of the share. Its ranges are not compared, so any
+     *       range counts.
+     *   <li>A remote batch could if it changes a row of the share. It also counts if it may have
+     *       late writes of a failed region ({@code usesTimestamp}).
+     *   <li>A bulk write counts if it is for a table of the share.
      * </ul>
      */
     private boolean dependsOn(Command earlier) {

@@ -25,14 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * them before. Thread-safe.
  *
  * <ol>
- * <li>Each partition checks its share against its applied state.
- * <li>The {@link JointWrite} waits in a queue for the whole log, so that several share an entry.
- * <li>Other commands can enter the log meanwhile. When the log appends that entry, {@link
- * JointChecks} knows whether the checks still hold. If one does not, or the leader has changed, the
- * entry is void: it gets the lowest timestamp, so that every partition refuses it. Row locks make
- * that rare.
- * <li>The partitions apply the entry one after another. Meanwhile, strong reads of those that are
- * behind wait.
+ *   <li>Each partition checks its share against its applied state.
+ *   <li>The {@link JointWrite} waits in a queue for the whole log, so that several share an entry.
+ *   <li>Other commands can enter the log meanwhile. When the log appends that entry, {@link
+ *       JointChecks} knows whether the checks still hold. If one does not, or the leader has
+ *       changed, the entry is void: it gets the lowest timestamp, so that every partition refuses
+ *       it. Row locks make that rare.
+ *   <li>The partitions apply the entry one after another. Meanwhile, strong reads of those that are
+ *       behind wait.
  * </ol>
  */
 public final class JointWrites {

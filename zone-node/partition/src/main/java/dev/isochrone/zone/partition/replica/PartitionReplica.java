@@ -84,12 +84,13 @@ import java.util.function.Predicate;
  * method returns the reason, or empty. Three of the reasons need a word:
  *
  * <ul>
- * <li>A <b>loss</b>: the partition's disks went back in time, and lack changes that a peer has.
- * <li>An unverified <b>start</b>: the log has been stopped, and not all peers have confirmed yet
- * that there is no loss; see {@link StartCheck}. The log closes no time while it is stopped, which
- * leaves a <b>gap</b>. If a peer has received a time within that gap, the disks have lost entries.
- * <li>A split or merge, in which the partition must <b>give</b> slots to another one. It can't do
- * so while it has prepares, a loss or an unverified start.
+ *   <li>A <b>loss</b>: the partition's disks went back in time, and lack changes that a peer has.
+ *   <li>An unverified <b>start</b>: the log has been stopped, and not all peers have confirmed yet
+ *       that there is no loss; see {@link StartCheck}. The log closes no time while it is stopped,
+ *       which leaves a <b>gap</b>. If a peer has received a time within that gap, the disks have
+ *       lost entries.
+ *   <li>A split or merge, in which the partition must <b>give</b> slots to another one. It can't do
+ *       so while it has prepares, a loss or an unverified start.
  * </ul>
  */
 public final class PartitionReplica implements Replica, AutoCloseable {
@@ -170,6 +171,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final MissingRules missingRules = new MissingRules();
   private volatile boolean hasBegun;
   private final DiskRoom disk;
+
   /** Until when prepares are refused, so that a split or merge can begin. Usually expired. */
   private volatile TimeLimit preparePause;
 
@@ -321,7 +323,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    *
    * @param held the pieces of the state whose content the receiver does not need
    * @throws IllegalStateException the partition is between two logs. Another replica would continue
-   * in the former one, and never learn that the partition left it
+   *     in the former one, and never learn that the partition left it
    */
   public void send(Set<Bytes> held, StateReceiver receiver) throws IOException {
     if (stateMachine.hasLeft()) {

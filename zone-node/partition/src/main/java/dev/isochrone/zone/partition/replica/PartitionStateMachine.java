@@ -62,9 +62,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
+
   /** In a shared log, finds the state machine of a child that a split has yet to create. */
   private volatile IntFunction<Optional<ReplicatedStateMachine<?>>> unborn =
       any -> Optional.empty();
+
   private volatile HlcTimestamp lastChange;
 
   private volatile TimeGaps timeGaps;

@@ -37,6 +37,7 @@ final class ProposalBatch implements Proposal {
 
   /** How many partitions have applied the entry. */
   private int appliedCount;
+
   private boolean isVoid;
   private volatile boolean isVisible;
   private volatile @Nullable LogEntry logEntry;

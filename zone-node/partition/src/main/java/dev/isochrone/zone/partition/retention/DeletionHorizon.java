@@ -20,11 +20,13 @@ import java.util.stream.Collectors;
  * <p>Several regions send such rows, also with versions that other regions wrote. A tombstone must
  * stay as long as an older version of its row can arrive from any of them. The horizon therefore
  * advances with two {@link Survey} results:
+ *
  * <ol>
- * <li>A first survey shows that all regions have all deletions up to some time T. From then on, no
- * region puts a version that these deletions have replaced into its outbox.
- * <li>A later survey shows that the changes which the outboxes had at the first survey can't arrive
- * here any more. T becomes the horizon, and this survey is the first one of the next round.
+ *   <li>A first survey shows that all regions have all deletions up to some time T. From then on,
+ *       no region puts a version that these deletions have replaced into its outbox.
+ *   <li>A later survey shows that the changes which the outboxes had at the first survey can't
+ *       arrive here any more. T becomes the horizon, and this survey is the first one of the next
+ *       round.
  * </ol>
  */
 final class DeletionHorizon {

@@ -32,12 +32,12 @@ import java.util.Map;
  * @param rows the limit for tombstones of rows that have never left their first home
  * @param conflicts the limit for conflict records, compared with the later of their two writes
  * @param multiMaster the limit for tombstones of multi-master rows and moved rows. Several regions
- * send versions of these rows, so it is {@code rows}, but at most the {@link DeletionHorizon}: the
- * time up to which no region can still deliver a version that a deletion has replaced
+ *     send versions of these rows, so it is {@code rows}, but at most the {@link DeletionHorizon}:
+ *     the time up to which no region can still deliver a version that a deletion has replaced
  * @param otherLww replaces {@code multiMaster} for deletions that other regions wrote in {@code
- * lww} tables. These stay twice as long, so that the deleting region forgets them first. Otherwise
- * this region could write the row without a trace of the deletion, and the deleting region would
- * report a conflict
+ *     lww} tables. These stay twice as long, so that the deleting region forgets them first.
+ *     Otherwise this region could write the row without a trace of the deletion, and the deleting
+ *     region would report a conflict
  */
 record Expiry(
     HlcTimestamp rows, HlcTimestamp conflicts, HlcTimestamp multiMaster, HlcTimestamp otherLww) {

@@ -15,9 +15,10 @@ import java.util.TreeSet;
  *
  * @param regions all regions that the partition's log knows, with its own and without removed ones
  * @param complete the partition has all versions of these regions up to this time, or newer
- * versions of the same rows
+ *     versions of the same rows
  * @param offset what links add to the sequences of its outbox. It is 0 until the partition has lost
- * changes, for example on older disks, and grows when changes are then sent again under new numbers
+ *     changes, for example on older disks, and grows when changes are then sent again under new
+ *     numbers
  * @param written the last sequence of its outbox
  * @param trimmed the outbox no longer has the changes up to this sequence
  */

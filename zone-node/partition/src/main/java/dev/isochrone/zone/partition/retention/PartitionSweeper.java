@@ -55,6 +55,7 @@ public final class PartitionSweeper {
 
   /** The survey that is under way; null if there is none. */
   private @Nullable CompletableFuture<Optional<List<PartitionProgress>>> asked;
+
   private long nextSurveyNanos;
 
   /**

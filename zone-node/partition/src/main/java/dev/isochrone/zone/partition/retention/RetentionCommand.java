@@ -81,7 +81,7 @@ public sealed interface RetentionCommand extends Command {
    * records. It also discards the history of their table.
    *
    * @param homeVersion the home version of the directory that chose the rows. Apply refuses the
-   * command if the partition has heard of a later version, which may have brought the rows back
+   *     command if the partition has heard of a later version, which may have brought the rows back
    */
   record Forget(int homeVersion, int tableId, List<StoredKey> rows) implements RetentionCommand {
     private static final CommandKind KIND =
@@ -146,8 +146,8 @@ public sealed interface RetentionCommand extends Command {
    *
    * @param digests each table's part of the partition's digest, by table id
    * @param partitions the value of {@code SplitProgress.partitions}, the region's number of
-   * partition ids after this partition's last split or merge, when the digests were summed. A split
-   * since then has taken rows away, so the command then has no effect
+   *     partition ids after this partition's last split or merge, when the digests were summed. A
+   *     split since then has taken rows away, so the command then has no effect
    */
   record Clear(Map<Integer, Digest> digests, int partitions) implements RetentionCommand {
     private static final CommandKind KIND = new CommandKind(122, "clear_tables", Clear::read);

@@ -54,7 +54,7 @@ public final class RetentionThread implements AutoCloseable {
    *
    * @param replicas the node's open replicas
    * @param formatLevel the cluster's format level. Nothing is removed until it allows {@code
-   * RETENTION}, because the first release can't read these log entries
+   *     RETENTION}, because the first release can't read these log entries
    */
   public RetentionThread(
       String name,

@@ -29,7 +29,7 @@ import java.util.Optional;
  * snapshot, or after the read.
  *
  * @param rule what the partition's log knew of the table when the slice was read, such as whether
- * it is dropped
+ *     it is dropped
  * @param expired what can be removed once all regions are past {@code point}
  * @param point what the partition had written and received when the slice was read
  * @param hasCandidates whether the slice has anything that can expire, now or later

@@ -52,11 +52,15 @@ final class Sweep {
   private final LongAdder removed;
 
   private Optional<Slice.Place> place = Optional.empty(); // Empty between two passes.
+
   /** The slice that is read, but whose expired data is not removed yet. */
   private @Nullable Slice waiting;
+
   /** The proposed removal of the waiting slice's data; null unless one is under way. */
   private @Nullable CompletableFuture<Outcome<ApplyResult.Acknowledged>> removal;
+
   private long passBeganNanos;
+
   /** How many rows extra steps may still read in this pass. */
   private long readsEarned;
 
@@ -74,7 +78,7 @@ final class Sweep {
    *
    * @param digest a checksum of the partition's rows
    * @param rules by table id, what the partition's log knows of each table, such as whether it is
-   * dropped
+   *     dropped
    */
   private record Content(Digest digest, Map<Integer, ActiveRule> rules, int homeVersion) {}
 

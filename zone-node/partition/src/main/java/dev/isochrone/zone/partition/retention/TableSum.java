@@ -30,9 +30,11 @@ final class TableSum {
   private static final int ENTRY_BYTES = 100;
 
   private final int tableId;
+
   /** The keyspaces that are not summed yet. The first one continues at the key {@code next}. */
   private final Queue<Keyspace> left =
       new ArrayDeque<>(List.of(Keyspaces.ROWS, Keyspaces.CONFLICTS));
+
   private Bytes next = Bytes.EMPTY;
   private Digest digest = Digest.ZERO;
   private long entries;

@@ -51,6 +51,7 @@ public final class AdvanceCursors implements RowCommand {
   private final long layoutVersion;
   private final List<Advance> advances;
   private final HlcTimestamp latest;
+
   /** The receiving partitions that have rows in the batches of any advance. */
   private final Set<Integer> withRows = new HashSet<>();
 

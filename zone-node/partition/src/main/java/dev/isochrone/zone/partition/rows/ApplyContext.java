@@ -42,11 +42,11 @@ import java.util.SortedMap;
  * @param departures the regions that are leaving the cluster, are lost, or were removed
  * @param freeze the last freeze in the log
  * @param received the metadata before the present entry. Its cursors say what the partition has
- * received from other regions
+ *     received from other regions
  * @param unverified the spans of time that the log has skipped when the partition started, and that
- * some peer has not been compared with. While there are any, the disks may be older ones
+ *     some peer has not been compared with. While there are any, the disks may be older ones
  * @param forgotten what the partition remembers of the deleted multi-master rows that it has
- * removed, so that a new write of such a row still replaces the deletion
+ *     removed, so that a new write of such a row still replaces the deletion
  */
 public record ApplyContext(
     SortedMap<Integer, ActiveRule> rules,

@@ -31,7 +31,8 @@ import java.util.TreeMap;
  * it logs the command: see {@code JointWrites}.
  *
  * @param session the number of this write in its session, by which a partition recognizes a
- * repeated write. The partition with the lowest id notes the commit under it; see {@link #probe}
+ *     repeated write. The partition with the lowest id notes the commit under it; see {@link
+ *     #probe}
  * @param shares the encoded mutations by partition id. Each partition decodes only its own
  */
 public record JointWrite(

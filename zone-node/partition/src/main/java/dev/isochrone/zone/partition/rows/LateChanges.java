@@ -40,7 +40,7 @@ public record LateChanges(int homeVersion, List<Candidate> candidates) {
    * @param lostAt the home version at which the change's writer lost the row
    * @param epoch the row's home epoch if this region is its home; {@link #PASSED_ON} otherwise
    * @param awaited the row's other former homes, each with the home version whose freeze must have
-   * arrived before this region serves the row
+   *     arrived before this region serves the row
    */
   public record Candidate(
       long sequence, int lostAt, int epoch, SortedMap<Origin, Integer> awaited) {

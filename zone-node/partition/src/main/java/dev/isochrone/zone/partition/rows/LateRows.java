@@ -70,7 +70,7 @@ final class LateRows {
    * Adds the conflict records and rewrites for the late ones among these changes to the change set.
    *
    * @return the changes that are not late, for the caller to apply; empty if the limit of rewritten
-   * bytes was reached before all changes were examined
+   *     bytes was reached before all changes were examined
    */
   Optional<List<Change>> add(RowCommand.Remote remote, List<Change> arrived)
       throws FormatException {
@@ -100,11 +100,11 @@ final class LateRows {
    * four cases:
    *
    * <ul>
-   * <li>The partition has received this version before, so readers have not missed it.
-   * <li>Its home epoch is from after the writer lost the row, so the writer had the row again.
-   * <li>The stored row has its content already, or that of a later write from before the writer
-   * lost the row.
-   * <li>It would replace the stored row, and this partition does not serve the row.
+   *   <li>The partition has received this version before, so readers have not missed it.
+   *   <li>Its home epoch is from after the writer lost the row, so the writer had the row again.
+   *   <li>The stored row has its content already, or that of a later write from before the writer
+   *       lost the row.
+   *   <li>It would replace the stored row, and this partition does not serve the row.
    * </ul>
    *
    * <p>A late write that is less than the stored row needs no rewrite, only a conflict record.

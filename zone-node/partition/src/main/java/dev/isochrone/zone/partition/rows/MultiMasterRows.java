@@ -56,8 +56,8 @@ import java.util.Optional;
  * @param limits limits for versions that this region adds to a row
  * @param departures regions that can't decide any more which of their versions were lost
  * @param forgotten one context for all deletions that this partition removed from tables with
- * siblings. A write that finds no row gets it, and so replaces a deletion that another region still
- * has
+ *     siblings. A write that finds no row gets it, and so replaces a deletion that another region
+ *     still has
  */
 public record MultiMasterRows(
     Origin self, SiblingLimits limits, Departures departures, ForgottenDeletions forgotten) {
@@ -191,11 +191,11 @@ public record MultiMasterRows(
    * unseen. {@code seen} is the latest time of this region that the stored row's context covers:
    *
    * <ul>
-   * <li>If {@code seen} is after the lost span, the row has a write of this region from after the
-   * start on older disks. That write covers the version, although the disks lacked it.
-   * <li>If {@code seen} is before the version, no writer has seen the version. With {@code lww}, it
-   * then loses if the row's winner has a greater stamp.
-   * <li>Otherwise a writer has really read this version or a later one, and nothing is lost.
+   *   <li>If {@code seen} is after the lost span, the row has a write of this region from after the
+   *       start on older disks. That write covers the version, although the disks lacked it.
+   *   <li>If {@code seen} is before the version, no writer has seen the version. With {@code lww},
+   *       it then loses if the row's winner has a greater stamp.
+   *   <li>Otherwise a writer has really read this version or a later one, and nothing is lost.
    * </ul>
    */
   private boolean isLoser(Stamp stamp, SiblingSet stored, ActiveRule rule, Lineage.Skipped lost) {
@@ -232,12 +232,13 @@ public record MultiMasterRows(
 
   /**
    * Whether a version of a copied row is merged. These versions are skipped:
+   *
    * <ul>
-   * <li>A version that differs from the stored one with the same stamp. It must not stop the link;
-   * comparisons of copies report it.
-   * <li>With {@code lww}, a version of this region that is not newer than the row. This region has
-   * decided before whether it was lost, so it must not lose again.
-   * <li>With {@code lww}, a deletion that this region wrote and has since removed.
+   *   <li>A version that differs from the stored one with the same stamp. It must not stop the
+   *       link; comparisons of copies report it.
+   *   <li>With {@code lww}, a version of this region that is not newer than the row. This region
+   *       has decided before whether it was lost, so it must not lose again.
+   *   <li>With {@code lww}, a deletion that this region wrote and has since removed.
    * </ul>
    */
   private boolean isTaken(RowVersion version, Optional<SiblingSet> stored, ConflictPolicy policy) {
@@ -388,8 +389,8 @@ public record MultiMasterRows(
    * ({@code keepsUndecided}), or takes nothing more from that region ({@code isSealed}).
    *
    * @param isDisplacedRow whether the version was the row here, and the winner's writer had not
-   * seen it. In contrast, a version that loses as it arrives may have been replaced knowingly
-   * before
+   *     seen it. In contrast, a version that loses as it arrives may have been replaced knowingly
+   *     before
    */
   private void keep(RowChangeSet changes, ConflictRecord conflict, boolean isDisplacedRow) {
     Origin origin = conflict.id().origin();

@@ -13,13 +13,13 @@ import java.util.Optional;
  * The change that a write makes to one row, or a check of a row that a transaction has read.
  *
  * @param document the row's new content, encoded; empty deletes the row, unless the mutation is a
- * check
+ *     check
  * @param condition checked when the entry is applied, not when it is proposed
  * @param routedBy the rule and home epoch that routed the write; apply refuses outdated ones
  * @param writtenBy the versions of the table's schema and conflict policy under which the row is
- * written; zeros for a check
+ *     written; zeros for a check
  * @param context the causal context that the client had read, which names the versions of a
- * multi-master row that the write replaces; empty for a blind write
+ *     multi-master row that the write replaces; empty for a blind write
  */
 public record Mutation(
     StoredKey key,

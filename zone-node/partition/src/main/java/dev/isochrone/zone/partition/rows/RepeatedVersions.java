@@ -18,10 +18,11 @@ import java.util.Optional;
  * Encodes and reads the causes of versions that repeat the content of an earlier version, their
  * <b>source</b>. Every version records its <b>cause</b>: why it was written, as a kind and an id of
  * some bytes. Only rows with a home have repeating versions. There are two kinds:
+ *
  * <ul>
- * <li>A <b>rewrite</b> (cause {@code RE_HOME}): after a failover, the heir writes a row again, so
- * that it wins over a late write.
- * <li>A <b>replay</b> (cause {@code OPERATOR}): an operator writes a lost version again.
+ *   <li>A <b>rewrite</b> (cause {@code RE_HOME}): after a failover, the heir writes a row again, so
+ *       that it wins over a late write.
+ *   <li>A <b>replay</b> (cause {@code OPERATOR}): an operator writes a lost version again.
  * </ul>
  *
  * <p>The id of the cause begins with the source's version. It is empty if there was no row to
@@ -105,13 +106,14 @@ public final class RepeatedVersions {
   /**
    * Whether the row's content is older than a lost version, so that a replay would replace no newer
    * write. That is so in two cases:
+   *
    * <ul>
-   * <li>The version whose content the row has is older than the lost one, or there was no row.
-   * <li>An heir has <b>completed</b> the row: a transaction of the failed region had committed, but
-   * its version of this row had not arrived, so the heir wrote it. Such a version has a new stamp,
-   * which lies between the time of a cut and that cut's end ({@code hides}). The stamp makes the
-   * content look newer than it is. So the row counts if its {@code time()}, which is the
-   * transaction's commit time, is before that of the lost version.
+   *   <li>The version whose content the row has is older than the lost one, or there was no row.
+   *   <li>An heir has <b>completed</b> the row: a transaction of the failed region had committed,
+   *       but its version of this row had not arrived, so the heir wrote it. Such a version has a
+   *       new stamp, which lies between the time of a cut and that cut's end ({@code hides}). The
+   *       stamp makes the content look newer than it is. So the row counts if its {@code time()},
+   *       which is the transaction's commit time, is before that of the lost version.
    * </ul>
    */
   public static boolean precedes(RowVersion row, RowVersion lost, List<Cut> cuts) {

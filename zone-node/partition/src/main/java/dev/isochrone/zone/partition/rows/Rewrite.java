@@ -23,8 +23,8 @@ import java.util.Optional;
  * <p>Its mutation has the condition that the row has not changed since the leader read it.
  *
  * @param cause what the new version records about why it was written. For {@code redo} that is the
- * transaction. For {@code undo} and {@code over} it names the <b>source</b>, the earlier version
- * whose content is repeated
+ *     transaction. For {@code undo} and {@code over} it names the <b>source</b>, the earlier
+ *     version whose content is repeated
  */
 public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**

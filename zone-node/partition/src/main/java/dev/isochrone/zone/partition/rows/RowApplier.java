@@ -433,9 +433,9 @@ public record RowApplier(
    *
    * @param before the state before the entry
    * @return the reason if nothing was applied: a table has no rule here yet, a row belongs to
-   * another partition, or a change contradicts the stored version. The batch is also refused if the
-   * leader chose the candidates at an unsuitable home version, or if they are too many for one
-   * entry
+   *     another partition, or a change contradicts the stored version. The batch is also refused if
+   *     the leader chose the candidates at an unsuitable home version, or if they are too many for
+   *     one entry
    * @throws FormatException if a record is damaged; nothing was applied
    */
   Optional<Refusal> applyRemote(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param routedBy the versions of the directory by which the sender found the rows' home
  * @param rows for each row its key and then its document, each preceded by its length
  * @param deflated the same rows compressed, for calls and logs; empty if calls and logs get them
- * plain. The JDK's compression needs no library that a replica could fail to load
+ *     plain. The JDK's compression needs no library that a replica could fail to load
  */
 public record RowBlock(
     Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenBy, Bytes rows, Bytes deflated)

@@ -194,12 +194,13 @@ public sealed interface RowCommand extends Command
    * of its row.
    *
    * @param isWritten whether a transaction has replayed the version, so that only the record
-   * changes
+   *     changes
    */
   record Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy, boolean isWritten)
       implements RowCommand {
 
     private static final CommandKind KIND = new CommandKind(34, "settle", Settle::read);
+
     /**
      * Stands in the place of the settlement's number, and means a replay with {@code isWritten}. So
      * no {@code Settlement} may have this number, and only a replay can have {@code isWritten}.
@@ -251,9 +252,9 @@ public sealed interface RowCommand extends Command
    * layout version ({@code REMOTE_PART}). {@code encode} takes the shortest that fits.
    *
    * @param late the changes that may be late writes of a failed region, as the leader has found
-   * them
+   *     them
    * @param layoutVersion the version of this region's layout by which the batch was split into
-   * parts, one for each partition. It may be 0 as long as no partition has merged
+   *     parts, one for each partition. It may be 0 as long as no partition has merged
    */
   record Remote(ChangeBatch batch, LateChanges late, long layoutVersion) implements RowCommand {
 

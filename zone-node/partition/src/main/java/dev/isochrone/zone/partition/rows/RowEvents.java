@@ -14,13 +14,15 @@ import java.util.function.Predicate;
 /**
  * Remembers in memory when commits have done things that the versions of a row don't show.
  * Thread-safe.
+ *
  * <ul>
- * <li>{@link #checkedAt}: a commit has checked the row, as the insert of a child checks its parent.
- * A transaction that deletes the parent asks, to learn whether it may have missed a child.
- * <li>{@code keyChangedAt}: an update has given the row another key. A statement that may have lost
- * sight of that row runs again.
- * <li>{@link #writtenAt}: a commit has written any row of a table. The holder of a table lock asks
- * for that.
+ *   <li>{@link #checkedAt}: a commit has checked the row, as the insert of a child checks its
+ *       parent. A transaction that deletes the parent asks, to learn whether it may have missed a
+ *       child.
+ *   <li>{@code keyChangedAt}: an update has given the row another key. A statement that may have
+ *       lost sight of that row runs again.
+ *   <li>{@link #writtenAt}: a commit has written any row of a table. The holder of a table lock
+ *       asks for that.
  * </ul>
  *
  * <p>The times are upper bounds, and cover only what this replica has applied since it got the row.

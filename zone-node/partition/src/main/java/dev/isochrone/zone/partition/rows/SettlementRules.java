@@ -67,12 +67,13 @@ final class SettlementRules {
    * cases:
    *
    * <ul>
-   * <li>A mergeable row, unless the lost version is a deletion, must still contain all lost values.
-   * <li>For any other loser in a multi-master table, whose record has no {@code arrivedLate}, the
-   * row must still be the winner.
-   * <li>For a late write, the row's content must be older than the lost version. A row that an
-   * earlier replay has written has a new stamp, but counts with the age of the version that it
-   * repeats.
+   *   <li>A mergeable row, unless the lost version is a deletion, must still contain all lost
+   *       values.
+   *   <li>For any other loser in a multi-master table, whose record has no {@code arrivedLate}, the
+   *       row must still be the winner.
+   *   <li>For a late write, the row's content must be older than the lost version. A row that an
+   *       earlier replay has written has a new stamp, but counts with the age of the version that
+   *       it repeats.
    * </ul>
    */
   private static boolean isUnchanged(ConflictRecord conflict, StoredRow row) {

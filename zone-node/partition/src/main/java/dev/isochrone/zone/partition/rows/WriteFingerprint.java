@@ -14,6 +14,7 @@ public final class WriteFingerprint {
 
   /** Marks the causal context of a row's write in the hashed bytes. */
   private static final int CONTEXT = 3;
+
   private static final int ROW_OVERHEAD_BYTES = 32;
 
   private WriteFingerprint() {}

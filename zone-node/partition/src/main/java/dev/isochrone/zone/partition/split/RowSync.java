@@ -60,12 +60,14 @@ public final class RowSync implements AutoCloseable {
   private final List<SlotRange> slots;
   private final Supplier<Bytes> tokens;
   private @Nullable Attempt attempt;
+
   /** The number of walks that have ended with missed keys. */
   private int misses;
 
   /** The state of one walk, and of the rounds that belong to it. */
   private final class Attempt {
     final FlushedKeys flushed = new FlushedKeys(key -> StoreDifference.covers(slots, key));
+
     /** The flushed keys that the present round has yet to copy. */
     final Queue<FlushedKeys.Key> round = new ArrayDeque<>();
 
@@ -76,6 +78,7 @@ public final class RowSync implements AutoCloseable {
     Bytes token;
 
     Optional<SplitStep.Sync> last = Optional.empty();
+
     /** The position up to which the walk has compared the stores. */
     Bytes walked = Bytes.EMPTY;
 
@@ -134,7 +137,7 @@ public final class RowSync implements AutoCloseable {
    * Returns the step to propose: the last one again, until the taker has it. Empty if none is due.
    *
    * @param isHandOverPossible whether the slots could be handed over now. Only then is the giver
-   * asked to flush after the walk, which keeps the pause short
+   *     asked to flush after the walk, which keeps the pause short
    */
   public Optional<SplitStep.Sync> next(boolean isHandOverPossible) {
     PartitionMetadata metadata = taker.metadata();
@@ -219,7 +222,7 @@ public final class RowSync implements AutoCloseable {
    * rounds have counted.
    *
    * @param isRecent whether the giver has flushed all that it had at the end of the walk. Only such
-   * rounds count toward catching up
+   *     rounds count toward catching up
    */
   private void beginRound(Attempt current, boolean isRecent) {
     Optional<List<FlushedKeys.Key>> keys = current.flushed.take();

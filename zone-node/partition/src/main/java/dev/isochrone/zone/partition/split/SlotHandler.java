@@ -53,8 +53,10 @@ public final class SlotHandler {
   private final PartitionRows rows;
   private final OutboxAppender outbox;
   private final SessionTable sessions;
+
   /** Takes the records of open transactions that a step copies from the other partition. */
   private final Consumer<StoredRecord> transactions;
+
   private final Loader loader;
   private final Children children;
   private SplitProgress progress = SplitProgress.NONE;

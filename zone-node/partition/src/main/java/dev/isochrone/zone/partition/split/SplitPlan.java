@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * it: its id, its slots, and the version of the layout that they come from.
  *
  * @param isChild whether the partition gets its identity from a parent, instead of the command INIT
- * that begins the log of any other partition
+ *     that begins the log of any other partition
  * @param give the step by which the partition gives slots away: for its own merge, or for the
- * region's last split if it is the parent. Earlier splits have ended
+ *     region's last split if it is the parent. Earlier splits have ended
  * @param ended the splits and merges that its log must contain
  */
 public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended ended) {
@@ -39,7 +39,7 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
    * The splits and merges of a partition that have ended. A log without them is on older disks.
    *
    * @param partitions how many partition ids the region had after the last ended split in which
-   * this partition was the parent or the child; 0 without such a split
+   *     this partition was the parent or the child; 0 without such a split
    * @param merged the partitions that have merged into it
    */
   public record Ended(int partitions, List<Integer> merged) {

@@ -63,15 +63,18 @@ final class CommandDispatcher implements StateView {
 
   private final RowHandler rowHandler;
   private final OutboxHandler outbox;
+
   /**
    * Applies the commands that give the partition its identity and the routing rules of its tables.
    */
   private final PreambleHandler preamble;
+
   /**
    * Applies the commands about changes that the partition may have lost by a start from older
    * disks.
    */
   private final LossHandler losses;
+
   private final OwnershipHandler homes;
   private final SlotHandler splits;
   private final RetentionHandler retention;
@@ -80,9 +83,11 @@ final class CommandDispatcher implements StateView {
 
   /** The metadata after the last applied entry, and so before the present one. */
   private PartitionMetadata before;
+
   private LogPosition applied;
   private PartitionMetadata.Time time = PartitionMetadata.Time.NONE;
   private HlcTimestamp entryAt = HlcTimestamp.MIN;
+
   /**
    * The time of the present command. It begins at the entry's time, and rises after each command
    * that uses a timestamp.

@@ -13,13 +13,13 @@ import java.util.Optional;
  *
  * @param primary the participant that prepares first and commits first
  * @param deputy a participant in another region, which keeps a second verdict for the case that the
- * primary's region fails. Empty if the transaction stays within one region, or waives the standbys:
- * it then commits faster, and accepts that a failover may tear it
+ *     primary's region fails. Empty if the transaction stays within one region, or waives the
+ *     standbys: it then commits faster, and accepts that a failover may tear it
  * @param homeVersion the coordinator's home version; recovery ignores failovers up to it
  * @param canAppeal whether the global directory, which the controllers of all regions keep, decides
- * the transaction when the primary or the deputy is silent or lost. That needs a deputy, and the
- * format feature {@code RULINGS}. The participants may differ on the format level, so the
- * transaction itself says which rules apply
+ *     the transaction when the primary or the deputy is silent or lost. That needs a deputy, and
+ *     the format feature {@code RULINGS}. The participants may differ on the format level, so the
+ *     transaction itself says which rules apply
  */
 public record Deciders(
     OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion, boolean canAppeal) {

@@ -11,7 +11,7 @@ import dev.isochrone.model.key.StoredKeyRange;
  * without one, and is locked in all slots of the partition.
  *
  * @param homeVersion the home version of the directory in which the range was read. The partition
- * refuses the lock if it has frozen a later version
+ *     refuses the lock if it has frozen a later version
  */
 public record LockedRange(StoredKeyRange keys, int homeVersion) {
   ByteWriter write(ByteWriter out) {

@@ -38,16 +38,16 @@ import org.jspecify.annotations.Nullable;
  * TransactionCommand}:
  *
  * <ul>
- * <li>A <b>prepare</b> has a transaction's writes and checks for this partition, and locks their
- * rows until the transaction is decided. A <b>hold</b> is a prepare without writes, by which DDL
- * locks a whole table.
- * <li>A <b>verdict</b> records that a transaction has committed. The <b>primary</b>, the
- * participant that commits first, keeps it. So does the <b>deputy</b>, a participant in another
- * region, if the transaction spans regions.
- * <li>An <b>intent</b> is a standby's copy of the writes in another region, from which it can
- * complete them after a failover.
- * <li>A <b>promise</b> says that the primary or deputy asks the global directory to decide the
- * transaction, because the other one is silent.
+ *   <li>A <b>prepare</b> has a transaction's writes and checks for this partition, and locks their
+ *       rows until the transaction is decided. A <b>hold</b> is a prepare without writes, by which
+ *       DDL locks a whole table.
+ *   <li>A <b>verdict</b> records that a transaction has committed. The <b>primary</b>, the
+ *       participant that commits first, keeps it. So does the <b>deputy</b>, a participant in
+ *       another region, if the transaction spans regions.
+ *   <li>An <b>intent</b> is a standby's copy of the writes in another region, from which it can
+ *       complete them after a failover.
+ *   <li>A <b>promise</b> says that the primary or deputy asks the global directory to decide the
+ *       transaction, because the other one is silent.
  * </ul>
  *
  * <p>It also indexes the locks of the prepares: exclusive on written rows, shared on checked rows
@@ -108,17 +108,21 @@ public final class OpenTransactions {
   private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final WriteLocks writers = new WriteLocks();
+
   /**
    * The prepares by their times, for scans in the order of primary keys, whose ranges have no slot.
    */
   private final Map<HlcTimestamp, Tuples> tuples = new ConcurrentSkipListMap<>();
+
   /** The prepares that check each row, and so exclude all writes of it. */
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
+
   /**
    * The prepares with a {@code KEY_CHECK} of each row, which exclude only the removal of its key.
    * For example, the insert of a child checks its parent like this.
    */
   private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
+
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<TransactionCommand.Intent>> intents =

@@ -177,9 +177,10 @@ public sealed interface TransactionCommand extends Command {
    * @param parts the number of the primary's prepares
    * @param after the latest time of all prepares; at the deputy, the commit time
    * @param others the other participants, for which this one keeps the verdict. The primary's
-   * command lists the deputy among them, and the deputy's command lists the primary in its place
+   *     command lists the deputy among them, and the deputy's command lists the primary in its
+   *     place
    * @param hasAllIntents whether heirs can complete all writes, so that the verdict need not wait
-   * for the return of a failed region
+   *     for the return of a failed region
    */
   record Commit(
       TransactionId id,
@@ -340,9 +341,9 @@ public sealed interface TransactionCommand extends Command {
    * has applied.
    *
    * @param lost versions that get conflict records. This command or an earlier one rewrites their
-   * rows
+   *     rows
    * @param receipts name the failed region's writes that the heir has completed from intents, so
-   * that their late versions don't count as lost. They need format level 5
+   *     that their late versions don't count as lost. They need format level 5
    */
   record Revert(List<Rewrite> rewrites, List<KeyedRow> lost, List<KeyedRow> receipts)
       implements TransactionCommand {

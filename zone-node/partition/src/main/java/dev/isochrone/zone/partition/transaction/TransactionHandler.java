@@ -20,9 +20,9 @@ import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.LossRefusal;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.StateView;
+import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.PartitionRows;
-import dev.isochrone.zone.partition.rows.ApplyContext;
 import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.partition.rows.RowLocks;
 import dev.isochrone.zone.store.PartitionStore;
@@ -46,16 +46,18 @@ import java.util.Optional;
  * <p>One participant of a transaction is its <b>primary</b>, which commits first. In a commit over
  * several regions, a participant in another region, the <b>deputy</b>, commits next. The handler
  * keeps these records, each stored as its command with that command's time:
+ *
  * <ul>
- * <li>A <b>prepare</b> has locks, and writes that wait for the decision. A transaction may prepare
- * in several numbered <b>parts</b>. A <b>hold</b> is a prepare without writes that locks a whole
- * table.
- * <li>A <b>verdict</b> at the primary or the deputy says that the transaction has committed. It
- * stays until {@code forget}.
- * <li>An <b>intent</b> is a standby's copy of the writes to another region, from which the standby
- * can complete them after a failover. It stays until {@code forget}.
- * <li>A <b>promise</b> says that the primary or the deputy has asked the directory to decide,
- * because its partner is silent. A deputy then ignores a COMMIT. It stays until {@code release}.
+ *   <li>A <b>prepare</b> has locks, and writes that wait for the decision. A transaction may
+ *       prepare in several numbered <b>parts</b>. A <b>hold</b> is a prepare without writes that
+ *       locks a whole table.
+ *   <li>A <b>verdict</b> at the primary or the deputy says that the transaction has committed. It
+ *       stays until {@code forget}.
+ *   <li>An <b>intent</b> is a standby's copy of the writes to another region, from which the
+ *       standby can complete them after a failover. It stays until {@code forget}.
+ *   <li>A <b>promise</b> says that the primary or the deputy has asked the directory to decide,
+ *       because its partner is silent. A deputy then ignores a COMMIT. It stays until {@code
+ *       release}.
  * </ul>
  *
  * <p>The result NOTED says that a command was taken, but has no time to report.
@@ -341,7 +343,7 @@ public final class TransactionHandler {
    * Stores a record of a transaction.
    *
    * @param number tells the transaction's records apart: a prepare's part, {@code FIRST_INTENT}
-   * plus an intent's part, {@code PROMISE} or {@code VERDICT}
+   *     plus an intent's part, {@code PROMISE} or {@code VERDICT}
    */
   private void store(TransactionId id, int number, Command command) {
     Bytes body = new ByteWriter().hlc(state.commandAt()).raw(command.encode()).toBytes();

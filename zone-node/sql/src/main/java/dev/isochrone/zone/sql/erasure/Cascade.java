@@ -45,18 +45,19 @@ import java.util.function.BiConsumer;
 /**
  * One erasure of rows with all that depends on them, such as a customer with her orders. It stores
  * no progress; after a failure it runs again, and each step finds what is left to do.
+ *
  * <ol>
- * <li>A transaction deletes the rows. It also deletes their children, or detaches them, so that
- * they stay but no longer refer to their parents. A preview rolls it back, and ends here.
- * <li>The materialized views over these tables are replaced, which ends their past.
- * <li>A {@link Sweep} hides the past of the deleted rows. It comes after the views, because a
- * continuous view needs the past rows.
+ *   <li>A transaction deletes the rows. It also deletes their children, or detaches them, so that
+ *       they stay but no longer refer to their parents. A preview rolls it back, and ends here.
+ *   <li>The materialized views over these tables are replaced, which ends their past.
+ *   <li>A {@link Sweep} hides the past of the deleted rows. It comes after the views, because a
+ *       continuous view needs the past rows.
  * </ol>
  *
  * @param store has the node's rights
  * @param viewStore has the caller's rights, because a view's query can call any function
  * @param reach the tables and views that the erasure can change, found by following the foreign
- * keys
+ *     keys
  */
 public record Cascade(
     Engine engine,

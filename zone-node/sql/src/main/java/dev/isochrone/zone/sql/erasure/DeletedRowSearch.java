@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cascade the running erasure
  * @param trust tells whether an index still has an entry for each deleted row, so that a search can
- * use the index instead of a scan
+ *     use the index instead of a scan
  */
 record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   private static final List<ScanRange> ALL = List.of(ScanRange.ALL);

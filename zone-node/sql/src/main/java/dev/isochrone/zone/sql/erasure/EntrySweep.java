@@ -64,7 +64,7 @@ final class EntrySweep {
    *
    * @param trust tells for which indexes the versions of the rows name all past entries
    * @param batch the last versions of the rows, by their keys without the home, which stay the same
-   * when a row moves ({@code NamedRows.identity})
+   *     when a row moves ({@code NamedRows.identity})
    */
   EntrySweep(
       Cascade cascade, IndexTrust trust, Table table, ListMultimap<Key, @Nullable Object[]> batch) {

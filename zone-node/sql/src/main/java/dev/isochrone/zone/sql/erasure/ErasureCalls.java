@@ -53,7 +53,7 @@ public interface ErasureCalls {
    * conflict, as far as they are known.
    *
    * @param isComplete whether its leader still has the last version, or for {@link #listPast} each
-   * version that was replaced within the window of history. It needs {@code NARROW_ERASURES}
+   *     version that was replaced within the window of history. It needs {@code NARROW_ERASURES}
    */
   record Listed(Key key, List<Document> versions, boolean isComplete) {}
 

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 final class IndexTrust {
   private final ErasureCalls calls;
   private final boolean isOn;
+
   /** The ids of the erasure's tables, indexes included, that may have conflict records. */
   private final Supplier<Set<Integer>> withConflicts;
 
@@ -42,12 +43,13 @@ final class IndexTrust {
    * ask for ranges of keys.
    *
    * <p>Any other index must have entries, and meet three conditions:
+   *
    * <ul>
-   * <li>It was filled by the start of the table's window. A row that was deleted before the fill
-   * never had an entry.
-   * <li>The history of its entries reaches back at least as far as that of the table. Otherwise the
-   * entry of a deleted row can have expired before the row.
-   * <li>No failure has disturbed it.
+   *   <li>It was filled by the start of the table's window. A row that was deleted before the fill
+   *       never had an entry.
+   *   <li>The history of its entries reaches back at least as far as that of the table. Otherwise
+   *       the entry of a deleted row can have expired before the row.
+   *   <li>No failure has disturbed it.
    * </ul>
    */
   boolean showsDeletedRows(Index index) {
@@ -79,17 +81,18 @@ final class IndexTrust {
   /**
    * Whether no failure can have made the index's past differ from its table's since this start of
    * the window. It is false below the format level of {@code isOn}, and in these cases:
+   *
    * <ul>
-   * <li>A failover has ended after {@code start}, or has not ended. A failover can revert an entry
-   * whose row has never arrived, so that no version of a row names that entry.
-   * <li>The table or its index may have conflict records. The heir also deletes lost entries
-   * whenever the failed region returns, which can be long after the failover. Only their conflict
-   * records tell of that.
-   * <li>A failover has ended after the index was built, and conflict records are kept for less than
-   * the window ({@code keepsRecords} is false). Usually they outlast it. If they don't, the absence
-   * of records does not rule out such a deletion within the window.
-   * <li>Transactions were torn after the index was built. They leave wrong entries, which a repair
-   * can delete at any later time.
+   *   <li>A failover has ended after {@code start}, or has not ended. A failover can revert an
+   *       entry whose row has never arrived, so that no version of a row names that entry.
+   *   <li>The table or its index may have conflict records. The heir also deletes lost entries
+   *       whenever the failed region returns, which can be long after the failover. Only their
+   *       conflict records tell of that.
+   *   <li>A failover has ended after the index was built, and conflict records are kept for less
+   *       than the window ({@code keepsRecords} is false). Usually they outlast it. If they don't,
+   *       the absence of records does not rule out such a deletion within the window.
+   *   <li>Transactions were torn after the index was built. They leave wrong entries, which a
+   *       repair can delete at any later time.
    * </ul>
    *
    * <p>An index counts as built when it was filled or loaded, whichever is later.

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  *
  * @param isInDomain whether this region may hold rows of a table, by its residency domain
  * @param erasesOthers whether the children in tables of other owners are erased, whatever their
- * foreign keys say
+ *     foreign keys say
  */
 public record Reach(
     Schema schema, Table root, Predicate<TableSpec> isInDomain, boolean erasesOthers) {

@@ -132,7 +132,7 @@ final class Sweep {
    * Tells restores to leave out the batch's versions, and then erases its index entries and rows.
    *
    * @param absentAt a time before the check that found the rows absent. Restores leave out the
-   * versions up to it
+   *     versions up to it
    */
   private void erase(
       Table table, ListMultimap<Key, @Nullable Object[]> batch, HlcTimestamp absentAt) {

@@ -42,6 +42,7 @@ final class ColocatedRows {
   private record Last(StoredKeyRange keys, List<RowBytes> rows, RowCursor cursor) {}
 
   private @Nullable Last last;
+
   /** How far the cursor may walk. It shrinks after a walk in vain, and grows after a success. */
   private int stepsMax = STEPS_MAX;
 
@@ -50,8 +51,8 @@ final class ColocatedRows {
    *
    * @param take moves the cursor past its key, and returns that key's row if it has one
    * @param onDeletion gets a time that is at least as late as each deletion that the cursor has
-   * passed. The caller tracks the latest change on which its result depends, and the absence of a
-   * row depends on its deletion
+   *     passed. The caller tracks the latest change on which its result depends, and the absence of
+   *     a row depends on its deletion
    */
   ColocatedRows(
       RowCursor.Source source,

@@ -24,7 +24,7 @@ public final class FragmentPages extends AbstractIterator<Bytes> implements Comp
    * Creates the iterator.
    *
    * @param awaitNext blocks until {@link Gather#next} has ended, and returns its outputs. An empty
-   * list means that there are no more
+   *     list means that there are no more
    */
   public FragmentPages(Gather gather, Supplier<List<Bytes>> awaitNext) {
     this.gather = gather;

@@ -28,8 +28,10 @@ public final class FragmentThreads implements Executor, AutoCloseable {
 
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
   private static final ThreadMXBean CLOCKS = ManagementFactory.getThreadMXBean();
+
   /** A thread rests for this multiple of the time that it has waited. */
   private static final int REST_PER_WAIT = 8;
+
   private static final Duration REST_MAX = Duration.ofMillis(100);
 
   /** Even an idle machine causes shorter waits. */

@@ -71,11 +71,13 @@ public final class Gather {
 
     /** The pending reply; null if no call is under way. */
     volatile @Nullable Step<Reply> reply;
+
     /**
      * Whether the home has kept the fragment from an earlier call, so that a large one need not be
      * sent again.
      */
     boolean hasFragment;
+
     /** The partitions that were asked, which {@code close} may have to tell to cancel. */
     final Set<Integer> asked = ConcurrentHashMap.newKeySet();
 
@@ -94,8 +96,10 @@ public final class Gather {
 
   private final List<AtHome> homes = new ArrayList<>();
   private final Optional<HlcTimestamp> copiesAt;
+
   /** The homes whose copies are read in this region; empty for a strong read. */
   private final Set<Origin> copied = new TreeSet<>();
+
   private int turn;
   private volatile boolean isClosed;
 

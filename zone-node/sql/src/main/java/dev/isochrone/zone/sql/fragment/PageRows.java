@@ -97,10 +97,13 @@ final class PageRows implements Partition {
   private final Map<Integer, ColocatedRows> colocated = new HashMap<>();
 
   private Digest digest = Digest.ZERO;
+
   /** The latest time of the versions and deletions that the page depends on. */
   private HlcTimestamp since;
+
   /** Whether the page has made its first step, which it does even if its time is over. */
   private boolean hasBegun;
+
   private long examined;
   private long rowsRead;
   private long checks;

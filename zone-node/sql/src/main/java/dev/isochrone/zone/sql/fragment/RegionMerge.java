@@ -45,6 +45,7 @@ final class RegionMerge {
    * in time.
    */
   private static final Duration TIME_TO_ANSWER = Duration.ofMillis(500);
+
   private static final int PAGES_MAX = 16;
 
   /** No further round follows an output of this size. */
@@ -65,6 +66,7 @@ final class RegionMerge {
 
   private List<Piece> rest;
   private List<Bytes> outputs = new ArrayList<>();
+
   /**
    * The time as of which the pages read. If this is the first read of a snapshot, the first page
    * chooses it.

@@ -21,7 +21,6 @@ import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeParts;
-import dev.isochrone.zone.sql.DirectoryChanges;
 import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import io.grpc.MethodDescriptor;

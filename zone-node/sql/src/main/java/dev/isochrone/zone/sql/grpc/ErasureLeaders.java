@@ -48,6 +48,7 @@ final class ErasureLeaders {
 
   /** For how long calls are repeated after the first refusal. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
+
   private static final int CALLS_IN_FLIGHT_MAX = 16;
 
   private final StoreContext context;

@@ -75,18 +75,25 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   private final Set<GrpcCommit> renewed;
   private final String id;
   private final Waiter waiter;
+
   /** The tables that the commit has closed or patches, by id, with their names for reports. */
   private final Map<Integer, TableName> closed = new ConcurrentHashMap<>();
+
   /** What the hidden tables that were created so far are for. */
   private final Set<LoadState.Role> roles = EnumSet.noneOf(LoadState.Role.class);
+
   /** The regions that have shown by a fence that they can take part. */
   private final Set<Region> probed = new HashSet<>();
+
   /** The controllers' last answer. */
   private volatile StepCommitAnswer last = StepCommitAnswer.getDefaultInstance();
+
   /** Why the commit can't go on; the next {@code checkOpen} throws it. The timer may set it too. */
   private volatile Optional<Refusal> failure = Optional.empty();
+
   /** The number of "stage" steps that were sent. Each carries its number. */
   private int steps;
+
   /** Whether a patched table stays open to other writers, because stored locks protect its rows. */
   private boolean hasOpenPatches;
 
@@ -94,7 +101,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
    * Creates a commit, and sends nothing yet.
    *
    * @param renewed the commits that the timer renews. This one is in the set from its first call
-   * until its end
+   *     until its end
    */
   GrpcCommit(DefinitionCalls calls, Set<GrpcCommit> renewed, String id, Waiter waiter) {
     this.calls = calls;

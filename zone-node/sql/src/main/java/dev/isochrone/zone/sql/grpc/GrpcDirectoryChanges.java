@@ -39,14 +39,20 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   private final NodeParts node;
 
   private final DefinitionCalls calls;
+
   /**
    * Spare ids from a batch that the controllers have set aside, and that no table will get as its
    * present id. A table that a migration creates takes one as its <b>first id</b>: the id that
    * gives its OID, and stays when a load or rewrite replaces the table.
    */
   private final Queue<Integer> reservedIds = new ConcurrentLinkedQueue<>();
-  /** The staged commits that are under way on this node, which {@code renewCommitsAndLoads} keeps alive. */
+
+  /**
+   * The staged commits that are under way on this node, which {@code renewCommitsAndLoads} keeps
+   * alive.
+   */
   private final Set<GrpcCommit> commits = ConcurrentHashMap.newKeySet();
+
   /** The same for the loads that stand in for staged commits at older format levels. */
   private final Set<LoadCommit> loads = ConcurrentHashMap.newKeySet();
 

@@ -74,11 +74,13 @@ final class GrpcErasureCalls implements ErasureCalls {
   private final NodeParts node;
   private final Waiter waiter;
   private final LongWork.Task task;
+
   /** The version of the homes when the erasure began. */
   private final HomesVersion homes;
 
   private final ErasureLeaders leaders;
   private final DeletedRowsClient deleted;
+
   /** The latest time at which a leader has erased a prefix. {@code now} is never earlier. */
   private HlcTimestamp lastErased = HlcTimestamp.MIN;
 
@@ -213,9 +215,9 @@ final class GrpcErasureCalls implements ErasureCalls {
    * There are two such cases, and the later time counts:
    *
    * <ul>
-   * <li>A region was declared lost. Its {@code sharedUpTo} is the time up to which all others have
-   * its versions. A planned removal has MAX there, and does not count.
-   * <li>A cut has the time MAX, which means that the heirs revert nothing. Its end counts.
+   *   <li>A region was declared lost. Its {@code sharedUpTo} is the time up to which all others
+   *       have its versions. A planned removal has MAX there, and does not count.
+   *   <li>A cut has the time MAX, which means that the heirs revert nothing. Its end counts.
    * </ul>
    */
   @Override

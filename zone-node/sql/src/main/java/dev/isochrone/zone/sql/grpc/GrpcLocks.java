@@ -142,16 +142,16 @@ final class GrpcLocks implements LockEnvironment {
    * requests for locks:
    *
    * <ul>
-   * <li>{@code ask} stores a claim, and gets the vote once the request is decided, or the patience
-   * has run out.
-   * <li>{@code publish} stores or renews claims.
-   * <li>{@code collect} asks for the claims that this node's keeper must know after a start,
-   * because it has kept its claims only in memory.
-   * <li>{@code fences} lists the last claims that were granted without waiting for a silent node.
-   * Such a node may go on writing, so leaders use these claims to refuse its writes. They have
-   * nothing to do with the fence of a home version.
-   * <li>{@code visit} announces a <b>guest</b>, a node that uses a table from outside its homes.
-   * The answer has the table's strong claims: those for more than ordinary reads and writes.
+   *   <li>{@code ask} stores a claim, and gets the vote once the request is decided, or the
+   *       patience has run out.
+   *   <li>{@code publish} stores or renews claims.
+   *   <li>{@code collect} asks for the claims that this node's keeper must know after a start,
+   *       because it has kept its claims only in memory.
+   *   <li>{@code fences} lists the last claims that were granted without waiting for a silent node.
+   *       Such a node may go on writing, so leaders use these claims to refuse its writes. They
+   *       have nothing to do with the fence of a home version.
+   *   <li>{@code visit} announces a <b>guest</b>, a node that uses a table from outside its homes.
+   *       The answer has the table's strong claims: those for more than ordinary reads and writes.
    * </ul>
    */
   @Override

@@ -66,10 +66,11 @@ import java.util.stream.Stream;
 
 /**
  * Both ends of the calls by which nodes run SQL for each other:
+ *
  * <ul>
- * <li>{@code send}: a statement whose rows all have one other home travels to that region
- * <li>{@code sendQuery}: a query travels to the node that leads this region's partitions
- * <li>{@code delegate}: the work of DDL on rows travels to the other residency domains
+ *   <li>{@code send}: a statement whose rows all have one other home travels to that region
+ *   <li>{@code sendQuery}: a query travels to the node that leads this region's partitions
+ *   <li>{@code delegate}: the work of DDL on rows travels to the other residency domains
  * </ul>
  *
  * <p>The first two return empty if they can't send the statement. Each request describes the user

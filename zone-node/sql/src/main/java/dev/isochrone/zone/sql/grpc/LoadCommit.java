@@ -59,11 +59,15 @@ final class LoadCommit implements DirectoryChanges.Commit {
   private final Map<Integer, TableSpec> successors = new ConcurrentSkipListMap<>();
 
   private String id;
+
   /** The request for every step after the begin. It names the load and its tables. */
   private volatile RelayedRequest request = RelayedRequest.getDefaultInstance();
+
   private volatile boolean isExpired;
+
   /** The replacements, in the order of {@code successors}. */
   private List<TableSpec> hidden = List.of();
+
   /** Whether {@code create} has handed the replacements out to be filled. */
   private boolean isFilled;
 

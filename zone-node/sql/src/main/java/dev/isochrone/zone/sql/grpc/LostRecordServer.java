@@ -163,7 +163,7 @@ record LostRecordServer(
    * residency forbids that key in the caller's region.
    *
    * @param last the stored record before this one. If it is of the same row and home epoch, it has
-   * the lost version that this one had replaced, the <b>previous</b> one
+   *     the lost version that this one had replaced, the <b>previous</b> one
    */
   private LostRecord.Builder describe(
       TableSpec table, ConflictRecord record, Optional<ConflictRecord> last)

@@ -56,10 +56,13 @@ final class StoreFeature implements NodeFeature {
   private final GrpcLocks lockCalls;
   private final GatewayLocks locks;
   private final GrpcDiskRoom room;
+
   /** Finishes the staged commits that are decided, but whose gateways have fallen silent. */
   private final PatchRecovery recovery;
+
   /** Verifies indexes and foreign keys after each event that may have torn transactions. */
   private final FailoverChecks checks;
+
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
@@ -68,12 +71,14 @@ final class StoreFeature implements NodeFeature {
   private final NotificationFeeds notifications;
   private final NodeErasures erasures;
   private final FragmentThreads fragmentThreads;
+
   /**
    * Run the further pages of fragments that have used up the time of a page, so that short
    * fragments don't queue behind them. A <b>fragment</b> is a part of a query's plan that runs at a
    * partition.
    */
   private final FragmentThreads longFragmentThreads;
+
   private final Fragments fragments;
   private final CopyIndexes indexes;
 

@@ -61,8 +61,10 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
 
   private final NodeParts node;
   private final Supplier<Collection<PartitionReplica>> replicas;
+
   /** Supplies the indexes that the present schema defines, by their ids. */
   private final Supplier<Map<Long, RowPositions>> definitions;
+
   private final ReplicaIndex.Resources resources;
   private final Map<Place, ReplicaIndex> indexes = new ConcurrentHashMap<>();
   private final ScheduledExecutorService thread;

@@ -80,8 +80,10 @@ final class ReplicaIndex {
     final PrivateRows sorted = scratch.newRows();
     final TimeLimit erasuresDue = TimeLimit.in(ERASURE_DELAY, resources.ticker());
     final long erasedSubjects = positions.erasedSubjects();
+
     /** The keys that the fill has yet to read. */
     StoredKeyRange unfilled = StoredKeyRange.ofTable(positions.index().table().id());
+
     long filledRows;
     boolean hasErasedRows;
 

@@ -14,12 +14,12 @@ import java.util.Set;
  * owner's gateway changes a claim. It sends each version to the lock's <b>keepers</b>, the nodes
  * that store claims and vote on requests.
  *
- * <p><b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other, so
- * a claim with only weak modes stays at its gateway. All other modes are <b>strong</b>.
+ * <p><b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other,
+ * so a claim with only weak modes stays at its gateway. All other modes are <b>strong</b>.
  *
  * @param version the time of the last change; a later version replaces an earlier one
  * @param skipped the silent nodes, which may not know that the claim excludes their writers.
- * Leaders refuse these nodes' writes to the table instead
+ *     Leaders refuse these nodes' writes to the table instead
  */
 public record Claim(
     TransactionId owner,
@@ -33,7 +33,7 @@ public record Claim(
    *
    * @param since its place in the queue; earlier times come first
    * @param isBid true if the owner takes the mode as soon as the keepers report no conflict,
-   * without another message. False if the request only waits in the queue
+   *     without another message. False if the request only waits in the queue
    */
   public record Request(LockMode mode, HlcTimestamp since, boolean isBid) {}
 

@@ -36,11 +36,12 @@ import java.util.stream.Collectors;
  * <b>keepers</b>, the nodes that store claims and vote on requests, and counts the votes.
  *
  * <p>A lock passes these calls:
+ *
  * <ol>
- * <li>{@code ask} sends a <b>bid</b>: a request that the owner may take if no keeper objects.
- * <li>{@link #take} turns a bid without objections into a held mode.
- * <li>{@code renew} publishes the claim again each second, so that the keepers don't forget it.
- * <li>{@link #keepOnly} releases modes, or withdraws the request.
+ *   <li>{@code ask} sends a <b>bid</b>: a request that the owner may take if no keeper objects.
+ *   <li>{@link #take} turns a bid without objections into a held mode.
+ *   <li>{@code renew} publishes the claim again each second, so that the keepers don't forget it.
+ *   <li>{@link #keepOnly} releases modes, or withdraws the request.
  * </ol>
  *
  * <p>Ordinary reads and writes take <b>weak</b> modes, which need only this node's keeper. All
@@ -71,8 +72,10 @@ public final class Claims {
   private final LockEnvironment cluster;
   private final LockKeeper local;
   private final AtomicLong lastVersion = new AtomicLong();
+
   /** The claims that hold or want a strong mode, and so must be renewed. */
   private final Set<OwnClaim> strong = ConcurrentHashMap.newKeySet();
+
   private final Queue<MissedRelease> missed = new ConcurrentLinkedQueue<>();
 
   /**

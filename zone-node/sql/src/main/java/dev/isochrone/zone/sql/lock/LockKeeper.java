@@ -87,6 +87,7 @@ public final class LockKeeper implements LockPeer {
 
   /** When all claims that this node may have forgotten have expired at the other keepers too. */
   private volatile TimeLimit forgottenExpiry;
+
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
   /**
@@ -383,10 +384,10 @@ public final class LockKeeper implements LockPeer {
    * an old quorum has granted, in two cases:
    *
    * <ul>
-   * <li>An old and a new quorum need not share a region ({@code meets} is false). Votes are then
-   * not valid until the old locks have expired.
-   * <li>The quorum no longer needs the required region. Votes are then not valid until the old
-   * locks have been collected, or have expired.
+   *   <li>An old and a new quorum need not share a region ({@code meets} is false). Votes are then
+   *       not valid until the old locks have expired.
+   *   <li>The quorum no longer needs the required region. Votes are then not valid until the old
+   *       locks have been collected, or have expired.
    * </ul>
    *
    * <p>Without automatic failover, one <i>required</i> region grants the locks; with it, any

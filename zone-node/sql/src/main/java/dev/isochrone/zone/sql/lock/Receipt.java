@@ -9,6 +9,6 @@ import java.util.Set;
  *
  * @param isHome whether the keeper's node may grant advisory locks at present
  * @param guests the nodes that use the claims' tables from outside their homes, including those
- * that began after the lock was granted
+ *     that began after the lock was granted
  */
 public record Receipt(boolean isHome, Set<NodeId> guests) {}

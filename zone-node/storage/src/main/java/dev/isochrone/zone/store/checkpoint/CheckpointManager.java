@@ -84,11 +84,13 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private volatile LogPosition lastCheckpoint;
   private volatile boolean closing;
+
   /**
    * Whether the engine's files must not be trusted any more. They then get no checkpoint, and no
    * marker of a clean shutdown.
    */
   private volatile boolean invalidated;
+
   private volatile long entriesMax = EVERY_ENTRIES;
   private volatile boolean isDiskFull;
 
@@ -254,7 +256,7 @@ public final class CheckpointManager implements RecoveryPoints {
       isGrowthEstimated = false;
       lastCopyIndex = metadata.applied().index();
       copy(metadata.applied(), this::verifyInBackground);
-    // After a failed copy, only the growth of the log leads to the next attempt.
+      // After a failed copy, only the growth of the log leads to the next attempt.
     } else if (!failing) {
       onMaintained(metadata);
     }

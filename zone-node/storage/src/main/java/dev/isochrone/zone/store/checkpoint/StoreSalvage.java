@@ -25,8 +25,10 @@ public final class StoreSalvage {
 
   private final ReplicaFiles replica;
   private final BootId boot;
+
   /** The store's metadata as it is stored, with the row counts from before the damage. */
   private final PartitionMetadata before;
+
   /**
    * The same metadata, with the digest and the counts of only those rows that are still readable.
    */

@@ -32,14 +32,18 @@ record BlockCodec(Keyring keys) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of history", 1);
   private static final int PLAIN = 0;
   private static final int ENCRYPTED = 1;
+
   /** A flag of an entry: the old version arrived only after the greater one. */
   private static final int OVERTAKEN = 1;
+
   /** A flag of an entry: the greater version is an erasure. */
   private static final int ERASED = 2;
+
   /**
    * A flag of an entry: the row is multi-master, and the entry ends with what the row has become.
    */
   private static final int MERGED = 4;
+
   private static final int ENTRY_BYTES_MIN = 12;
 
   /**

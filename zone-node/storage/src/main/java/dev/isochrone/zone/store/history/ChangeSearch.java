@@ -32,11 +32,12 @@ import java.util.stream.Stream;
  * only the old row, and names the version that replaced it. So a search has three parts:
  *
  * <ol>
- * <li>It chooses a few blocks of history after the feed's position, and lowers its end time so that
- * no other block has a change up to that time.
- * <li>It reads these blocks and the unwritten entries. Each version of the region that has arrived
- * in that period is an <b>arrival</b>.
- * <li>It completes each arrival with the new row, which is in the row's next entry or in the store.
+ *   <li>It chooses a few blocks of history after the feed's position, and lowers its end time so
+ *       that no other block has a change up to that time.
+ *   <li>It reads these blocks and the unwritten entries. Each version of the region that has
+ *       arrived in that period is an <b>arrival</b>.
+ *   <li>It completes each arrival with the new row, which is in the row's next entry or in the
+ *       store.
  * </ol>
  *
  * <p>An entry is <b>overtaken</b> if its old row arrived after the greater version, and so was
@@ -124,8 +125,10 @@ public final class ChangeSearch {
   private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
 
   private long readBytes;
+
   /** The end time of this search. It begins as the query's, and {@code chooseBlocks} lowers it. */
   private HlcTimestamp upTo;
+
   private FeedPosition seen;
   private boolean hasLateVersion;
 
@@ -177,11 +180,11 @@ public final class ChangeSearch {
    * It does so in two steps:
    *
    * <ol>
-   * <li>The search ends where the second segment after the position begins, so that it needs the
-   * indexes of few segments. That is allowed only if this time is not after {@code skipsUpTo},
-   * because the page may then have no change at all.
-   * <li>Of the blocks that can have changes of the region, it keeps as many as the page's size is
-   * worth, and ends where the last of them begins.
+   *   <li>The search ends where the second segment after the position begins, so that it needs the
+   *       indexes of few segments. That is allowed only if this time is not after {@code
+   *       skipsUpTo}, because the page may then have no change at all.
+   *   <li>Of the blocks that can have changes of the region, it keeps as many as the page's size is
+   *       worth, and ends where the last of them begins.
    * </ol>
    */
   private List<Located> chooseBlocks() {

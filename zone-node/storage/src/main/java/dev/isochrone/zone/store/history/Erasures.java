@@ -26,6 +26,7 @@ final class Erasures {
   private final Segments segments;
   private final List<Segment> withErasures;
   private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
+
   /** For each row, its greatest erasure among the entries that were read so far. */
   private final Map<StoredKey, Version> latest = new HashMap<>();
 

@@ -13,8 +13,8 @@ import java.util.Optional;
  *
  * @param upTo the time of the replica's log when it got the rows
  * @param sourceTime a replica whose log has reached this time has the missing history. After a
- * split or merge, that is true of the replicas of the partition that gave the rows; other replicas
- * of the partition that took them must be past {@code upTo}
+ *     split or merge, that is true of the replicas of the partition that gave the rows; other
+ *     replicas of the partition that took them must be past {@code upTo}
  * @param transfer the split or merge that brought the rows; empty for an installed state
  */
 public record Gap(

@@ -27,14 +27,18 @@ public final class HistoryCopy {
   private final HistoryLog log;
   private final Gap gap;
   private final Source source;
+
   /**
    * By table id, the highest floor that the source has reported. The source lacks the history
    * before its floor, so the copy lacks it too.
    */
   private final Map<Integer, HlcTimestamp> floors = new HashMap<>();
+
   private HistoryPage.Start next = HistoryPage.Start.FIRST;
+
   /** The file of history that took the last block, and takes the next one if it has room. */
   private @Nullable Segment written;
+
   private long copied;
 
   public HistoryCopy(HistoryLog log, Gap gap, Source source) {

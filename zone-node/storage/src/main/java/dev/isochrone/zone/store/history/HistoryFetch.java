@@ -51,9 +51,10 @@ public final class HistoryFetch {
    *
    * @param applied the time that the replica's log has reached
    * @param isNodeCopying whether the replica's node has lately copied a page of any history. Other
-   * replicas prolong their wait for a replica with a gap only while this is true. Otherwise two
-   * replicas that both have a gap would wait for each other forever. As it is, neither finds a
-   * source, so neither node stays copying, and both abandon their gaps after {@code SOURCE_WAIT}
+   *     replicas prolong their wait for a replica with a gap only while this is true. Otherwise two
+   *     replicas that both have a gap would wait for each other forever. As it is, neither finds a
+   *     source, so neither node stays copying, and both abandon their gaps after {@code
+   *     SOURCE_WAIT}
    */
   public record Status(HlcTimestamp applied, boolean hasGap, long bytes, boolean isNodeCopying) {}
 

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * blocks.
  *
  * @param floors by table id, the earliest moment from which the sender's history is complete. They
- * are taken after the blocks were read, so they account for damage that this read has found
+ *     are taken after the blocks were read, so they account for damage that this read has found
  * @param blocks each has entries of one table
  * @param next where the next page begins; empty after the last one
  */

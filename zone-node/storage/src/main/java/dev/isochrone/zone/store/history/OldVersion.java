@@ -27,10 +27,10 @@ import java.util.Optional;
  * @param greater the version that replaced it
  * @param until the time of the greater version; not after its stamp
  * @param isOvertaken whether {@code row} arrived after the greater version, and so was never the
- * newest one here. That happens when a row's home has moved
+ *     newest one here. That happens when a row's home has moved
  * @param isErased whether the greater version is an erasure
  * @param merge present for a multi-master row. Then {@code greater} is no version of the row, but
- * names this region and the time at which its copy changed
+ *     names this region and the time at which its copy changed
  */
 public record OldVersion(
     StoredKey key,

@@ -19,11 +19,12 @@ import java.util.Set;
  * table's floor, the earliest time that can be read. There are two causes:
  *
  * <ul>
- * <li>After a failover, the replica may have a <b>lost version</b>: a write of the failed region
- * that the heir has replaced. If the failover's cut has taken it back, readers recognize the
- * version, and history can stay. Otherwise the floor rises. While the cut is still open, an
- * operator may yet decide to keep all writes, so the version is <b>undecided</b>.
- * <li>The removal of a region can bring this region rows that it did not have, without their past.
+ *   <li>After a failover, the replica may have a <b>lost version</b>: a write of the failed region
+ *       that the heir has replaced. If the failover's cut has taken it back, readers recognize the
+ *       version, and history can stay. Otherwise the floor rises. While the cut is still open, an
+ *       operator may yet decide to keep all writes, so the version is <b>undecided</b>.
+ *   <li>The removal of a region can bring this region rows that it did not have, without their
+ *       past.
  * </ul>
  *
  * <p>It keeps nothing on disk. The lock of its {@link HistoryLog} guards it.

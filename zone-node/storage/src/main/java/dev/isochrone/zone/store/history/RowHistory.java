@@ -98,7 +98,7 @@ public final class RowHistory {
    * block if {@code newest} is empty, or if the row has a home and {@code newest} is the answer.
    *
    * @param newest the row's newest version, read after the replica had all versions up to {@code
-   * at}
+   *     at}
    */
   public Outcome<Optional<StoredRow>> asOf(
       StoredKey key, Optional<StoredRow> newest, HlcTimestamp at) {
@@ -466,10 +466,10 @@ public final class RowHistory {
    * versions have arrived. It is the greatest lesser version from two sources:
    *
    * <ul>
-   * <li>The version that was the newest one here. If the entry is not overtaken, that is its own
-   * old row. Otherwise it is the old row of the entry that leads from a lesser version to a greater
-   * one, and so steps over the version that has arrived.
-   * <li>The lesser versions that were overtaken themselves, and so never were the newest.
+   *   <li>The version that was the newest one here. If the entry is not overtaken, that is its own
+   *       old row. Otherwise it is the old row of the entry that leads from a lesser version to a
+   *       greater one, and so steps over the version that has arrived.
+   *   <li>The lesser versions that were overtaken themselves, and so never were the newest.
    * </ul>
    */
   Optional<StoredRow> findBefore(OldVersion arrival) {

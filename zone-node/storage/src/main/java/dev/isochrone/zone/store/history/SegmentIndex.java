@@ -32,7 +32,7 @@ final class SegmentIndex {
    * @param span the period that its entries cover
    * @param byOrigin the spans of each region's changes. They lie far apart while a link catches up
    * @param hasOvertaken whether an entry's old version arrived after the greater one, as it can
-   * when the row's home has moved
+   *     when the row's home has moved
    * @param hasErasure whether an entry says that its row was erased
    */
   record Block(

@@ -12,9 +12,9 @@ import java.util.function.UnaryOperator;
  * file of such entries.
  *
  * @param floor history is complete after this time: no later entry was dropped, and no later
- * version missed
+ *     version missed
  * @param disorderedUpTo up to this time, versions have arrived out of order, so several entries of
- * a row may cover one time. From then on only one does
+ *     a row may cover one time. From then on only one does
  * @param segments ascending by their ends, which are all after the floor
  */
 record Series(HlcTimestamp floor, HlcTimestamp disorderedUpTo, List<Segment> segments) {

@@ -10,9 +10,9 @@ import java.util.List;
  * the greater one that has replaced it.
  *
  * @param earliest the least {@link OldVersion#arrivedAt} of the entries, which is the time of the
- * version that reached this replica second: usually the greater one
+ *     version that reached this replica second: usually the greater one
  * @param latest the greatest {@link OldVersion#changedAt} of the entries, which is the later of the
- * two versions' stamps
+ *     two versions' stamps
  */
 record Span(HlcTimestamp earliest, HlcTimestamp latest) {
   /** The span of no entries. Its bounds are reversed, so that a join with it changes nothing. */

@@ -12,9 +12,9 @@ import java.util.Set;
  * changes.
  *
  * @param changes strictly ascending by {@link KvChange#ORDER}, so each key occurs once; engines
- * write sorted batches several times faster than unsorted ones
+ *     write sorted batches several times faster than unsorted ones
  * @param dropped the slots that a split has given away. The transaction removes their rows and
- * conflict records, and has no changes of them
+ *     conflict records, and has no changes of them
  */
 public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes, SlotSet dropped) {
   public KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * changes.
  *
  * @param value the new version, encoded as at the end of a {@link RowKey}, and then the row's
- * stored content. Empty for a removal
+ *     stored content. Empty for a removal
  * @param before the encoded version that the engine has before the batch, without the content.
- * Empty if the engine lacks the row
+ *     Empty if the engine lacks the row
  */
 public record RowUpdate(StoredKey key, Bytes value, Bytes before) {
   /**

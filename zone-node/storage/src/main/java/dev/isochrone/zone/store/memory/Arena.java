@@ -24,13 +24,16 @@ final class Arena {
 
   /** The arrays by their numbers. Number 0 stays unused, so that no address is 0. */
   private ByteBuffer[] chunks = new ByteBuffer[8];
+
   private int chunkCount = 1;
   private int nextChunkBytes = FIRST_CHUNK_BYTES;
+
   /**
    * The address of the free end of the array that small pieces share; {@code remaining} is its
    * length.
    */
   private long next;
+
   private int remaining;
   private long allocatedBytes;
 

@@ -13,10 +13,10 @@ import dev.isochrone.model.key.StoredKeyRange;
  *
  * @param entry the number of the log entry from which the range has no live row
  * @param tombstones a summary of the tombstones in the range, such as the time from which all their
- * rows are deleted. If the range was cut from a larger one, the summary covers those of the larger
- * one too
+ *     rows are deleted. If the range was cut from a larger one, the summary covers those of the
+ *     larger one too
  * @param period when the newest part was learned, in the periods of 100 ms that {@link DeadRanges}
- * counts
+ *     counts
  */
 record DeadRange(
     StoredKeyRange keys, long entry, Tombstones tombstones, Weight weight, long period) {

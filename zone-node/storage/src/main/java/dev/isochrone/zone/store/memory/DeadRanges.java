@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * <p>No range hides a row, because each is true from its log entry up to the store's last write:
  *
  * <ul>
- * <li>A write cuts its key out before its entry ends, and so before a snapshot can have it.
- * <li>A note cuts out the keys that were written since the reader's snapshot. If those are no
- * longer known, the note is ignored.
- * <li>A reader uses only ranges that {@linkplain DeadRange#holdsAt hold} at its entry and time.
+ *   <li>A write cuts its key out before its entry ends, and so before a snapshot can have it.
+ *   <li>A note cuts out the keys that were written since the reader's snapshot. If those are no
+ *       longer known, the note is ignored.
+ *   <li>A reader uses only ranges that {@linkplain DeadRange#holdsAt hold} at its entry and time.
  * </ul>
  *
  * <p>Neighbouring ranges are joined to save memory, but the result holds only from the later of

@@ -27,6 +27,7 @@ public final class KeptRows {
 
   /** Where each kept row begins in {@code content}, and where the last one ends. */
   private int[] bounds = new int[1];
+
   private int size;
 
   /** {@code store} reads the newest version of a row. */

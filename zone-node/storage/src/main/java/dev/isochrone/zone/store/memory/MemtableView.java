@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param frozen oldest first; the flusher's queue
  * @param activeNumber the number of the active memtable. Memtables are numbered in the order of
- * their creation
+ *     their creation
  * @param installCount how often the whole content was replaced. A read is valid only if this is the
- * same before and after it
+ *     same before and after it
  * @param isInstalling the content is being replaced, so the engine can't be read
  */
 public record MemtableView(

@@ -65,7 +65,7 @@ public final class RowTable {
    * Sets the row's newest version.
    *
    * @param replaced the previous version, in this or an older memtable or in the engine, which has
-   * the flushed rows
+   *     the flushed rows
    * @param entry the log entry that writes it
    */
   void put(

@@ -40,8 +40,10 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
   private final StoreSnapshot snapshot;
   private final DeadRanges dead;
   private final ScanDirection direction;
+
   /** The time of the read. Only the dead ranges that hold at this time are skipped. */
   private final HlcTimestamp at;
+
   private final StoredKeyRange range;
 
   private Tombstones skipped = Tombstones.NONE;
@@ -103,6 +105,7 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
   final class Gap {
     /** The dead range that ends the gap; null if the gap reaches the end of the scan. */
     private final @Nullable DeadRange end;
+
     private final StoredKeyRange keys;
     private final Iterator<KeyedRow> rows;
 
@@ -115,7 +118,9 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
      * the next live row.
      */
     private boolean followsDeadRange;
+
     private Tombstones tombstones = Tombstones.NONE;
+
     /** The number of tombstones in the stretch, and their span from the first to the last. */
     private DeadRange.Weight weight = DeadRange.Weight.NONE;
 

@@ -79,6 +79,7 @@ public final class SnapshotTracker {
   // Written under the lock, read by any thread.
   /** The number of snapshots between {@code prepare} and {@code open} or {@code cancel}. */
   private volatile int preparing;
+
   private volatile long keptUpTo = NONE;
 
   /** Starts before the first entry. */

@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  * frozen meanwhile, it starts again. Therefore
  *
  * <ul>
- * <li>no later entry is in the engine: it was put into that active memtable or a later one, and
- * only frozen memtables are flushed;
- * <li>no entry up to the position is missing: it is in that active memtable, in a frozen one of the
- * view, or in one that had left the view before, when the engine already had it;
- * <li>a row of a frozen memtable may also be in the engine. The memtables are read first, so each
- * row is returned once, with its newest version.
+ *   <li>no later entry is in the engine: it was put into that active memtable or a later one, and
+ *       only frozen memtables are flushed;
+ *   <li>no entry up to the position is missing: it is in that active memtable, in a frozen one of
+ *       the view, or in one that had left the view before, when the engine already had it;
+ *   <li>a row of a frozen memtable may also be in the engine. The memtables are read first, so each
+ *       row is returned once, with its newest version.
  * </ul>
  *
  * <p>Not thread-safe. Close it soon: neither memory nor the engine can release what it reads. It

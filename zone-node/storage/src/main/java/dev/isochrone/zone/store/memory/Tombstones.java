@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param latest the time from which all of these rows are deleted
  * @param versions for each origin, the greatest stamp with the greatest home epoch. A session that
- * has seen these has seen all the deletions
+ *     has seen these has seen all the deletions
  */
 public record Tombstones(HlcTimestamp latest, List<Version> versions) {
   public static final Tombstones NONE = new Tombstones(HlcTimestamp.MIN, List.of());

@@ -16,16 +16,16 @@ import java.util.stream.IntStream;
  * partition's <b>digest</b>, a checksum that sums up all its rows:
  *
  * <ol>
- * <li><b>dropped</b>: writes are refused, but changes from other regions can still arrive;
- * <li><b>detached</b>: the table never changes, so the leader can sum up its share of the digest;
- * <li><b>cleared</b>: the table has left the partition's digest, and its rows go with the next
- * flush.
+ *   <li><b>dropped</b>: writes are refused, but changes from other regions can still arrive;
+ *   <li><b>detached</b>: the table never changes, so the leader can sum up its share of the digest;
+ *   <li><b>cleared</b>: the table has left the partition's digest, and its rows go with the next
+ *       flush.
  * </ol>
  *
  * @param homeEpoch the home epoch of rows whose home was never moved; 0 in multi-master tables
  * @param policy the conflict policy; present exactly for multi-master tables
  * @param tableCount the number of tables that the rule stands for. It is 1, except that cleared
- * tables with consecutive ids share one rule, which has the last of these ids
+ *     tables with consecutive ids share one rule, which has the last of these ids
  */
 public record ActiveRule(
     int tableId,

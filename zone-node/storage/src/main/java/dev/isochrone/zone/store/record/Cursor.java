@@ -12,13 +12,13 @@ import dev.isochrone.model.row.Freeze;
  * @param sequence the last applied sequence of the origin's outbox
  * @param frontier all the origin's changes at or below this timestamp have arrived
  * @param resolved the same for the times of versions: a transaction that is prepared at the origin
- * commits after it, but perhaps before the frontier
+ *     commits after it, but perhaps before the frontier
  * @param layoutVersion layout version of the origin region, as of its last batch
  * @param partitions number of partitions of the origin region, as of its last batch
  * @param settled every peer of the origin has applied its outbox up to this sequence
  * @param unverifiedAfter the frontier at which the origin became <b>unverified</b>; MAX if it is
- * not. An unverified origin may have started from older disks, and lost later changes that another
- * region has. It withholds its freeze meanwhile
+ *     not. An unverified origin may have started from older disks, and lost later changes that
+ *     another region has. It withholds its freeze meanwhile
  */
 public record Cursor(
     long sequence,
@@ -150,7 +150,7 @@ public record Cursor(
    *
    * @param heard the greatest home version that a batch has named
    * @param awaited the first freeze that was named after {@code received}, or that one itself. It
-   * is kept because a link with a backlog may never catch up with the newest freeze
+   *     is kept because a link with a backlog may never catch up with the newest freeze
    * @param received the newest freeze whose earlier changes have all arrived
    */
   public record Freezes(int heard, Freeze awaited, Freeze received) {

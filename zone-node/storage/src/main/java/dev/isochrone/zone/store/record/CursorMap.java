@@ -26,7 +26,7 @@ public final class CursorMap extends ForwardingSortedMap<OriginPartition, Cursor
    * @param least the cursor with the lowest frontier
    * @param resolved the lowest resolved timestamp, and at most the lowest frontier
    * @param receivedFreeze the greatest home version whose freeze has arrived, with all changes
-   * before it, from every partition that has not merged
+   *     before it, from every partition that has not merged
    */
   public record Total(Cursor least, HlcTimestamp resolved, int receivedFreeze) {
     /** Until each partition of the region has sent a batch. */

@@ -21,11 +21,11 @@ import java.util.TreeMap;
  * its own outbox.
  *
  * @param relayed the stored key up to which the relay has come, which has no bytes at first; empty
- * if no relay is under way
+ *     if no relay is under way
  * @param keepsUndecided whether the partition keeps <b>undecided</b> conflict records. When a
- * version of a multi-master row is replaced, only the region that wrote it decides whether it is a
- * lost write. That region can be lost first, so the partition keeps such versions of other regions
- * until their decision arrives
+ *     version of a multi-master row is replaced, only the region that wrote it decides whether it
+ *     is a lost write. That region can be lost first, so the partition keeps such versions of other
+ *     regions until their decision arrives
  */
 public record Departures(
     SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed, boolean keepsUndecided) {

@@ -28,8 +28,8 @@ import java.util.Optional;
  * @param offset 0 until a loss is accepted
  * @param renumbered the sequences after this one got new positions when the last loss was accepted
  * @param oldest the lowest position from before that renumbering at which a peer can simply go on.
- * A peer between it and {@code offset + renumbered} lacks no change up to {@code renumbered} that
- * can still be sent, and continues after that sequence
+ *     A peer between it and {@code offset + renumbered} lacks no change up to {@code renumbered}
+ *     that can still be sent, and continues after that sequence
  * @param loss the loss that has not ended yet
  * @param unverified the gaps at starts of the log that some peer has not been compared with
  */
@@ -68,7 +68,7 @@ public record Lineage(
    * The times that the log has skipped at a start, which no entry has closed.
    *
    * @param complete when the gap began, the partition had the versions of all regions up to this
-   * time
+   *     time
    */
   public record Gap(Skipped skipped, HlcTimestamp complete) {
     /** Encodes gaps for logs and stores. */
@@ -88,9 +88,9 @@ public record Lineage(
    *
    * @param position the peer's position
    * @param since the partition still has the versions of all regions up to this time; MIN if
-   * unknown
+   *     unknown
    * @param isTooOld whether the disks are so old that other regions may have forgotten deletions
-   * which the partition lacks. The recovery then waits for an operator
+   *     which the partition lacks. The recovery then waits for an operator
    * @param skipped the period for which its log is lost
    */
   public record Loss(

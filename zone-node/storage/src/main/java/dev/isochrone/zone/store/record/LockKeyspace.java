@@ -15,10 +15,10 @@ import java.util.function.Predicate;
  * The records that a partition stores for transactions that commit in two phases:
  *
  * <ul>
- * <li>a <b>prepare</b> has a transaction's writes to this partition, and locks their rows;
- * <li>an <b>intent</b> has its writes to another region, in case this region becomes the heir;
- * <li>a <b>promise</b> says that the partition leaves an outcome in doubt to the controllers;
- * <li>a <b>verdict</b> says that the transaction has committed, and at which time.
+ *   <li>a <b>prepare</b> has a transaction's writes to this partition, and locks their rows;
+ *   <li>an <b>intent</b> has its writes to another region, in case this region becomes the heir;
+ *   <li>a <b>promise</b> says that the partition leaves an outcome in doubt to the controllers;
+ *   <li>a <b>verdict</b> says that the transaction has committed, and at which time.
  * </ul>
  *
  * <p>A partition gives no slots away while it has a prepare. The partition that takes slots copies

@@ -16,11 +16,13 @@ import dev.isochrone.zone.store.kv.KvEntry;
 public final class OutboxCodec {
   /** Flag: the record is the last change of its log entry. */
   private static final int LAST_OF_ENTRY = 1;
+
   /**
    * Flag: the record is no new write, but repeats an existing row for the peers that get a copy of
    * all rows.
    */
   private static final int COPY = 2;
+
   /** Flag: a resolved timestamp follows the flags. Without it, that equals the closed timestamp. */
   private static final int HAS_RESOLVED = 4;
 

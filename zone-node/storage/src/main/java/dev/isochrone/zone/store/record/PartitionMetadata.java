@@ -18,12 +18,12 @@ import java.util.TreeMap;
  * log position. Small, immutable and written with every flush.
  *
  * @param applied rows, outbox and metadata contain the effects of all entries up to this position
- * and of none after it
+ *     and of none after it
  * @param identity empty until the log's INIT command
  * @param time the timestamps of the log
  * @param outbox the first and last sequence of the outbox
  * @param lineage whether the partition may have lost changes with older disks, and how peers number
- * its outbox since then
+ *     its outbox since then
  * @param digest a digest over rows and conflict records
  * @param sessionDigest a digest over sessions; 0 in metadata that was read from a store
  */
@@ -126,11 +126,11 @@ public record PartitionMetadata(
    * @param cursors progress of each remote partition that sends changes
    * @param peers progress of each region that receives the outbox
    * @param rules by table id, how the table's rows are routed and its writes merged. Apply can't
-   * read the directory, so these rules come through the log
+   *     read the directory, so these rules come through the log
    * @param rowCounts number of live rows
    * @param departures regions that leave or have left
    * @param forgotten covers the deletions that were removed from {@code vector} tables, which keep
-   * siblings, so that a new write of such a row still replaces the deletion in other regions
+   *     siblings, so that a new write of such a row still replaces the deletion in other regions
    * @param freeze the last freeze of homes in this log
    * @param split what the partition keeps about splits
    */

@@ -35,24 +35,32 @@ import java.util.Optional;
  */
 public final class PartitionMetadataCodec {
   private static final Bytes CHECKPOINT = Bytes.wrap(new byte[] {0});
+
   /** Present while a state from another replica replaces the store's content. */
   private static final Bytes INSTALLING = Bytes.wrap(new byte[] {1});
+
   /**
    * Whether the partition has lost changes with older disks, and how it numbers its outbox since.
    */
   private static final Bytes LINEAGE = Bytes.wrap(new byte[] {2});
+
   /** The regions that are leaving the cluster, or have left it. */
   private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
+
   /**
    * Present if the partition keeps replaced versions of other regions until these regions have
    * decided whether they are lost writes.
    */
   private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
+
   /** What the partition remembers of the tombstones that it has removed. */
   private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
+
   private static final Bytes FREEZE = Bytes.wrap(new byte[] {6});
+
   /** The progress of the partition's splits and merges. */
   private static final Bytes SPLIT = Bytes.wrap(new byte[] {9});
+
   /**
    * The starts of the log for which some peer has yet to confirm that the disks are not older ones.
    */

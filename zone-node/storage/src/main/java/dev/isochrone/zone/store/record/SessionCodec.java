@@ -40,6 +40,7 @@ public final class SessionCodec {
    * hash of the write's content, by which another write under the same sequence is recognised.
    */
   private static final int WRITTEN = 1;
+
   /** The kind of answer to a write whose condition did not hold. */
   private static final int UNMET = 2;
 

@@ -29,12 +29,12 @@ import java.util.Optional;
  * creates the child in the state "taking".
  *
  * @param partitions the number of the region's partition ids after the last split or merge; 0 if
- * there was none
+ *     there was none
  * @param since a time just after the last split or merge. A replica with this closed timestamp
- * knows of that change
+ *     knows of that change
  * @param transfer the slots that this partition has given away, while its store has their rows
  * @param adopted the position up to which this partition has copied a giver's store, or the token
- * of its last SYNC
+ *     of its last SYNC
  * @param merged the partitions that have merged into this partition
  */
 public record SplitProgress(

@@ -27,6 +27,7 @@ import java.util.Optional;
 public final class SplitProgressCodec {
   /** Says that a list of the partitions that have merged into this one follows. */
   private static final int HAS_MERGED = 1 << 31;
+
   /**
    * Says that the transfer has given the child its parent's files instead of a copy of the rows.
    */

@@ -59,7 +59,7 @@ public final class StoredRow {
    * Creates a row that points into a block of a run, and so keeps that block in memory.
    *
    * @param version the offset of the version, which is encoded as in a {@link RowKey}, with
-   * inverted bits. The record follows it
+   *     inverted bits. The record follows it
    * @param to the end of the record
    */
   public StoredRow(byte[] block, int version, int to) {

@@ -64,6 +64,7 @@ final class Commits {
   // Only the writer uses these.
   /** The replaced lists that may still have readers. */
   private final List<Shared> former = new ArrayList<>();
+
   private boolean mayHaveUnusedFiles = true;
 
   /** Opens the runs that the records name. */

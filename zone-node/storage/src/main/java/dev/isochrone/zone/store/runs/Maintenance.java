@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
  * work is:
  *
  * <ul>
- * <li>merges of runs, which free the space of replaced entries, of dropped ("cleared") tables, and
- * of the slots that a split has given away;
- * <li>the {@link Scrub}, a pass that reads all runs once a day and adds up the checksums of their
- * entries. The sum must equal the <b>digest</b>, the sum that the partition expects;
- * <li>the {@link Conversion}, which moves the rows of an earlier release from Xodus into runs, in
- * the order of their keys.
+ *   <li>merges of runs, which free the space of replaced entries, of dropped ("cleared") tables,
+ *       and of the slots that a split has given away;
+ *   <li>the {@link Scrub}, a pass that reads all runs once a day and adds up the checksums of their
+ *       entries. The sum must equal the <b>digest</b>, the sum that the partition expects;
+ *   <li>the {@link Conversion}, which moves the rows of an earlier release from Xodus into runs, in
+ *       the order of their keys.
  * </ul>
  *
  * <p>No content depends on this work, so the store goes on if the disk refuses it, and tries again
@@ -51,6 +51,7 @@ final class Maintenance {
   private final RunFiles files;
   private final Commits commits;
   private final RunEngine.Config config;
+
   /**
    * Shared by the stores of the node. It reserves room for merges, paces scrubs, and gives one
    * store at a time the turn to convert.
@@ -58,10 +59,13 @@ final class Maintenance {
   private final MaintenanceBudget budget;
 
   private volatile Optional<Scrub> scrub;
+
   /** Why work can't go on, such as a lack of room on the disk. For the status. */
   private volatile Optional<String> obstacle = Optional.empty();
+
   /** When work last failed. No work is tried for {@code RETRY_AFTER} from then. */
   private OptionalLong failedMillis = OptionalLong.empty();
+
   /** True until {@code emptyXodus} has made sure that no rows are left in Xodus. */
   private boolean mayHaveFormerEntries = true;
 
@@ -95,7 +99,7 @@ final class Maintenance {
    * counts toward {@code addedBytes}.
    *
    * @param withoutTuples the ids of the tables whose rows have no second entry that orders them by
-   * primary key; the scrub needs them to compute an entry's share of the sum
+   *     primary key; the scrub needs them to compute an entry's share of the sum
    */
   void onAdding(KvEntry entry, Set<Integer> withoutTuples) {
     RunList list = commits.list();
@@ -277,13 +281,14 @@ final class Maintenance {
   /**
    * Does the next step of the conversion, if the format level allows runs and this store has the
    * node's turn to convert. Returns whether it did any work. There are three cases:
+   *
    * <ul>
-   * <li>The store has no runs ({@code RunList.NONE}), and no rows in Xodus. It gets the complete
-   * list {@code RunList.EMPTY} at once.
-   * <li>All rows are copied. A scrub then checks the copy, one stack for each call, and {@code
-   * endScrub} completes the list. Until then reads use Xodus, and writes go to both.
-   * <li>Otherwise it copies rows, at least once. Each {@code Conversion.step} copies about {@code
-   * fileBytesMin} bytes.
+   *   <li>The store has no runs ({@code RunList.NONE}), and no rows in Xodus. It gets the complete
+   *       list {@code RunList.EMPTY} at once.
+   *   <li>All rows are copied. A scrub then checks the copy, one stack for each call, and {@code
+   *       endScrub} completes the list. Until then reads use Xodus, and writes go to both.
+   *   <li>Otherwise it copies rows, at least once. Each {@code Conversion.step} copies about {@code
+   *       fileBytesMin} bytes.
    * </ul>
    */
   private boolean convert(ListEditor editor) throws IOException {
@@ -384,13 +389,14 @@ final class Maintenance {
 
   /**
    * Compares the sum of a whole pass with the digest.
+   *
    * <ul>
-   * <li>A match also completes a conversion.
-   * <li>A mismatch in a converted store is only reported. The stored end of the last successful
-   * pass stays as it was, and only {@code mismatchMillis}, in memory, delays the next pass.
-   * <li>A mismatch during a conversion means that either Xodus or the copy is wrong. So the rows in
-   * Xodus are verified, which throws if they are damaged. If they are intact, the runs are given
-   * up, and the exception makes the conversion start again after {@code RETRY_AFTER}.
+   *   <li>A match also completes a conversion.
+   *   <li>A mismatch in a converted store is only reported. The stored end of the last successful
+   *       pass stays as it was, and only {@code mismatchMillis}, in memory, delays the next pass.
+   *   <li>A mismatch during a conversion means that either Xodus or the copy is wrong. So the rows
+   *       in Xodus are verified, which throws if they are damaged. If they are intact, the runs are
+   *       given up, and the exception makes the conversion start again after {@code RETRY_AFTER}.
    * </ul>
    */
   private void endScrub(Scrub pass) throws IOException {

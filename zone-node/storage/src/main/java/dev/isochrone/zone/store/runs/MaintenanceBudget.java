@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares a disk among the background work of a node's stores. Thread-safe.
+ *
  * <ul>
- * <li>A <b>merge</b> rewrites runs, and needs free space for its result.
- * <li>A <b>scrub</b> reads all runs of a store to find damage. All scrubs share one read rate.
- * <li>A <b>conversion</b> moves the rows of an earlier release into runs. The stores take turns.
+ *   <li>A <b>merge</b> rewrites runs, and needs free space for its result.
+ *   <li>A <b>scrub</b> reads all runs of a store to find damage. All scrubs share one read rate.
+ *   <li>A <b>conversion</b> moves the rows of an earlier release into runs. The stores take turns.
  * </ul>
  */
 public final class MaintenanceBudget {

@@ -71,10 +71,11 @@ record MergePolicy(long fileBytesMin) {
   /**
    * A merge that must precede the next flush. It slows writers down to the speed of merges. There
    * are three causes:
+   *
    * <ul>
-   * <li>A stack has several runs, and over twice the wanted size. A complete merge cuts it.
-   * <li>A stack has over {@code RUNS_MAX} runs. All but the oldest are merged.
-   * <li>The store's garbage exceeds {@code GARBAGE_OVERDUE}.
+   *   <li>A stack has several runs, and over twice the wanted size. A complete merge cuts it.
+   *   <li>A stack has over {@code RUNS_MAX} runs. All but the oldest are merged.
+   *   <li>The store's garbage exceeds {@code GARBAGE_OVERDUE}.
    * </ul>
    */
   Optional<Merge> overdue(RunList list) {

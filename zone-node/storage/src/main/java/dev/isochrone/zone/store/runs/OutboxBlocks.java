@@ -91,7 +91,7 @@ final class OutboxBlocks {
    *
    * @param ascending the keys of the entries; at least one
    * @param records the stored records from the first of these keys on. A block's key follows those
-   * of all its entries, so this includes the block that has the first key
+   *     of all its entries, so this includes the block that has the first key
    */
   private static void delete(
       List<Bytes> ascending, Iterator<KvEntry> records, List<KvChange> changes) {

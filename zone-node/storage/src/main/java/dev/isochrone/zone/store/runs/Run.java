@@ -422,8 +422,10 @@ final class Run {
     private final Block[] blocks = new Block[DATA + 1];
     private final int[] positions = new int[DATA + 1];
     private final int[] left = new int[DATA + 1];
+
     /** The level that the walk is at; -1 before the root is entered, and at the end. */
     private int level = -1;
+
     /** The number of index and data blocks that it has entered, without the root. */
     private int blocksRead;
 

@@ -70,7 +70,7 @@ final class RunEngine implements FileEngine {
    *
    * @param mayConvert whether a store of an earlier release may get runs
    * @param isIndex whether a table has its rows in few slots, and may go without the {@linkplain
-   * RunKeys tuple entries} that order rows by primary key
+   *     RunKeys tuple entries} that order rows by primary key
    * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}
    */
   record Config(

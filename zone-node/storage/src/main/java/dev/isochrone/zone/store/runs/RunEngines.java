@@ -16,12 +16,12 @@ import java.util.function.IntPredicate;
  *
  * @param records opens that second engine, without encryption, which this class adds
  * @param mayConvert whether the format level allows runs, so that a store of an earlier release may
- * move its rows into them. A store that has runs keeps them
+ *     move its rows into them. A store that has runs keeps them
  * @param isIndex whether the table with this id is an index, and the format level lets it go
- * without <b>tuple entries</b>. Runs order rows by slot, so other tables have such an entry for
- * each row, which orders the table by primary key
+ *     without <b>tuple entries</b>. Runs order rows by slot, so other tables have such an entry for
+ *     each row, which orders the table by primary key
  * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}, which store many
- * entries of the outbox as one record
+ *     entries of the outbox as one record
  */
 public record RunEngines(
     EngineOpener records,

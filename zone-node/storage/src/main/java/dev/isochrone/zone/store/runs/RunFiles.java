@@ -48,11 +48,15 @@ final class RunFiles {
 
   /** Gets a damaged file, and returns whether a repair is arranged. */
   private volatile Predicate<Path> arrangeRepair = file -> true;
+
   private volatile Runnable onRepairArranged = () -> {};
+
   /** The damage for which a repair is arranged; null until then. */
   private volatile @Nullable StoreException damage;
+
   /** Describes the first damage for which no repair could be arranged. */
   private volatile Optional<String> unrepairedDamage = Optional.empty();
+
   private long lastNumber;
 
   RunFiles(Path directory, FileOperations disk, OpenFiles open, Keyring keys) {

@@ -51,6 +51,7 @@ final class RunKeys {
   static final Bytes END = Bytes.wrap(new byte[] {-1});
 
   private static final int TUPLE = 2;
+
   /** The length of a key's kind and table id. */
   static final int TABLE_END = 1 + Integer.BYTES;
 

@@ -33,12 +33,13 @@ import java.util.stream.Stream;
  *
  * @param stacks ascending. The first one also has the keys before its own begin
  * @param unconverted present while Xodus still has all rows, before the end of a {@link
- * Conversion}. The runs then have each change, but may lack the unchanged entries from this key on
+ *     Conversion}. The runs then have each change, but may lack the unchanged entries from this key
+ *     on
  * @param cleared the ids of dropped tables that readers skip, until neither Xodus nor a stack has
- * their entries
+ *     their entries
  * @param withoutTuples the ids of tables that have no {@linkplain RunKeys tuple entries}: the small
- * second entry of each row, which orders a table by its primary key across slots. An index can do
- * without them. Empty during a conversion
+ *     second entry of each row, which orders a table by its primary key across slots. An index can
+ *     do without them. Empty during a conversion
  */
 record RunList(
     List<RunStack> stacks,

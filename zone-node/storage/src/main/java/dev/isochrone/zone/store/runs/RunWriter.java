@@ -37,8 +37,10 @@ final class RunWriter implements AutoCloseable {
   private final Block.Builder data = new Block.Builder();
   private final Block.Builder index = new Block.Builder();
   private final Block.Builder root = new Block.Builder();
+
   /** The hashes of the present section's keys, for its Bloom filter. */
   private final long[] hashes = new long[SECTION_KEYS_MAX];
+
   private int sectionKeys;
   private Bytes lastKey = Bytes.EMPTY;
   private long entries;

@@ -39,8 +39,10 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
 
   /** Lies below every key of a run. It is not empty, so the pass counts as under way. */
   private static final Bytes BELOW_ALL = Bytes.wrap(new byte[] {0});
+
   /** The key under which the progress is stored, in the column family of digests. */
   static final Bytes KEY = Bytes.wrap(new byte[] {1});
+
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("scrub", 1);
 
   static Scrub endedAt(long millis) {

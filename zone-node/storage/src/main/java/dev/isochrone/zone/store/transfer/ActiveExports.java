@@ -38,6 +38,7 @@ public final class ActiveExports {
   private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
   private final Ticker ticker;
+
   /** When {@code send} last opened a state or read a new piece, of any partition. */
   private volatile long progressNanos;
 
@@ -50,10 +51,13 @@ public final class ActiveExports {
   private static final class Round {
     private final long beginNanos;
     private final Set<Object> partitions = Collections.newSetFromMap(new IdentityHashMap<>());
+
     /** The lowest log position of the round's states. */
     private LogPosition lowest;
+
     /** How many of the round's states are still open. */
     private int reading;
+
     private long endNanos;
 
     Round(long beginNanos, LogPosition lowest) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  */
 public final class FetchedStates {
   private static final Pattern NAME = Pattern.compile("state-(\\d{1,19})-(\\d{1,19})");
+
   /** The name of a state's file until it is complete and verified. */
   private static final String PART = "state.part";
 

@@ -68,18 +68,23 @@ public final class StateArrival {
 
   /** Whether {@code held} has the files that an earlier process has left. */
   private boolean areFilesRead;
+
   private long nextNumber;
 
   /** False only if there is certainly nothing to delete. */
   private volatile boolean mayHaveFiles;
+
   private volatile boolean isReceiving;
+
   /**
    * The size of the pieces that the last attempt has got or reused, for the status. The attempt
    * began at {@code beginNanos}, and had its last piece at {@code lastNanos}.
    */
   private volatile long bytes;
+
   private volatile long beginNanos;
   private volatile long lastNanos;
+
   /** The last time at which the pieces may still have been needed. */
   private volatile long neededNanos;
 

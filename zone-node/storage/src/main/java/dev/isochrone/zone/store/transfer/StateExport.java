@@ -43,8 +43,8 @@ public final class StateExport implements StateSource {
    * Exports the engine's current content.
    *
    * @throws dev.isochrone.zone.store.kv.StoreException one of the stored sessions, by which the
-   * partition recognizes repeated writes, is missing. The stream contains no digest by which its
-   * receiver could notice that
+   *     partition recognizes repeated writes, is missing. The stream contains no digest by which
+   *     its receiver could notice that
    */
   public static StateExport of(KvEngine engine) {
     KvSnapshot snapshot = engine.snapshot();

@@ -30,15 +30,19 @@ public final class StateInstall {
 
   private final KvEngine engine;
   private final List<KvChange> chunk = new ArrayList<>();
+
   /** The stream's entries of metadata, which only the last transaction writes. */
   private final List<KvChange> metadataChanges = new ArrayList<>();
+
   private long chunkBytes;
   private boolean hasEntries;
+
   /**
    * How many changes of the outbox the stream has had. With their first and last sequence, it shows
    * whether the outbox is complete.
    */
   private long changes;
+
   private long firstChange;
   private long lastChange;
 

@@ -39,12 +39,14 @@ final class StatePieces {
   private static final int ID_BYTES = 16;
 
   private final KvSnapshot snapshot;
+
   /**
    * The column families that are not finished yet. The digests of other families are left out,
    * because the first release ignores that family, so it must not be part of an export.
    */
   private final Queue<ColumnFamily> families =
       new ArrayDeque<>(EnumSet.complementOf(EnumSet.of(ColumnFamily.DIGESTS)));
+
   private final CRC32C crc = new CRC32C();
 
   /** Where the next piece begins in the first of the families. */

@@ -145,11 +145,11 @@ final class SpaceUsage {
    * The bytes in use. For a file whose free space is {@code UNKNOWN}, there are three cases:
    *
    * <ul>
-   * <li>During a count, the file is taken as fully used. The sum is then limited to {@code
-   * bytesBeforeCount}, so that a repeated count does not make the store seem to grow.
-   * <li>After a repeated count, the file is taken as empty, because a count names only the files
-   * with live data.
-   * <li>Otherwise Xodus has not counted the file yet, and it is taken as fully used.
+   *   <li>During a count, the file is taken as fully used. The sum is then limited to {@code
+   *       bytesBeforeCount}, so that a repeated count does not make the store seem to grow.
+   *   <li>After a repeated count, the file is taken as empty, because a count names only the files
+   *       with live data.
+   *   <li>Otherwise Xodus has not counted the file yet, and it is taken as fully used.
    * </ul>
    */
   long bytes() {

@@ -52,8 +52,10 @@ public final class XodusEngine implements FileEngine {
 
   private final EnvironmentImpl environment;
   private final SpaceUsage usage;
+
   /** Slows the cleaner down. It is told when this engine waits for the cleaner's transaction. */
   private final CleanerPace cleanerPace;
+
   private volatile Map<ColumnFamily, Store> stores;
 
   /**
