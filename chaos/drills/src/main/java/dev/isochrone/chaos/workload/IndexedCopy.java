@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * indexes. It is read as stored, without the SQL engine, which skips entries without rows.
  *
  * <p>Each owner has a {@code name} with a unique index. Each item has a serial in {@code number},
- * and an indexed foreign key to its {@code owner}. The rows of the two indexes are {@code
+ * and an indexed foreign key to its owner. The rows of the two indexes are {@code
  * ownerEntries} and {@code itemEntries}.
  */
 record IndexedCopy(
