@@ -45,7 +45,7 @@ import java.util.TreeSet;
  * Erases the rows whose keys begin with a prefix. Not thread-safe.
  *
  * <p>If other objects depend on the table, such as indexes or foreign keys, one node does all the
- * work ({@code cascade}). A node also does it for a table with a locality, whose rows can be stored
+ * work ({@code cascade}). A table with a locality depends on itself, because its rows can be stored
  * under other homes than the prefix names. Otherwise this class erases the rows in one home region
  * after the other.
  *
@@ -94,7 +94,7 @@ final class Erasure {
     var unusedCheck =
         RangePlacement.place(client.directory(), table, ScanRange.of(prefix), client.region())
             .orThrow();
-    if (client.directory().sqlTables().hasDependents(table) || table.attributes().hasLocality()) {
+    if (client.directory().sqlTables().hasDependents(table)) {
       return cascade(/* isPreview= */ false);
     }
     Table records = client.backups().open(BackupTables.defineErasures(client.region()));

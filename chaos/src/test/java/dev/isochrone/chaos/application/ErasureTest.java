@@ -429,6 +429,7 @@ class ErasureTest {
   }
 
   /** Such a table has no index, not even for its primary key. */
+  @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"locality = 'global'", "locality = 'by-row', random_ids = true"})
   void eraseCommand_localityWithoutDependents_erasesUnderAllHomes(String options) throws Exception {

@@ -23,10 +23,6 @@ record DefinitionHead(int kind, String storedName, String name) {
   /** The kind of the table in which a materialized view keeps its state. */
   private static final int STATE_OF_VIEW = 7;
 
-  /** The part of the first byte that holds the format. The other bits are flags. */
-  private static final int FORMAT_BITS = 0x0F;
-
-  private static final int FORMAT_WITH_LOCALITY = 4;
   private static final Pattern UNQUOTED = Pattern.compile("[a-z_][a-z0-9_]*");
 
   static DefinitionHead read(ByteReader in) throws FormatException {
@@ -43,13 +39,6 @@ record DefinitionHead(int kind, String storedName, String name) {
     } catch (FormatException e) {
       return Optional.empty();
     }
-  }
-
-  /** Whether it defines a table with a locality. No other table needs the format for localities. */
-  static boolean hasLocality(Bytes definition) {
-    return definition.length() > 1
-        && (definition.at(0) & FORMAT_BITS) == FORMAT_WITH_LOCALITY
-        && definition.at(1) == TABLE;
   }
 
   /**

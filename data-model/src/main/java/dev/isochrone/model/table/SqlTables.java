@@ -99,7 +99,8 @@ public record SqlTables(Collection<TableSpec> all) {
 
   /**
    * Whether another table in use depends on this table's rows: as its index, by a foreign key, or
-   * as a materialized view.
+   * as a materialized view. A table with a locality depends on itself, because its rows in
+   * different homes must agree.
    */
   public boolean hasDependents(TableSpec table) {
     return linkedTo(table.name()).stream()

@@ -122,14 +122,6 @@ public record TableAttributes(
     return ancestry.awaitsDefinition() && !hasDefinition();
   }
 
-  /**
-   * Whether the table has a locality of SQL. A stored key then begins with the name of a home: the
-   * row's own home, or each home in turn for the copies of a global table's row.
-   */
-  public boolean hasLocality() {
-    return DefinitionHead.hasLocality(definition);
-  }
-
   /** Whether policies of SQL hide some of the rows. */
   public boolean hasRowSecurity() {
     return hasDefinition() && (definition.at(0) & ROW_SECURITY_BIT) != 0;
