@@ -93,18 +93,8 @@ final class GroupGate implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    ServerCall<Q, A> answeringCall =
-        new SimpleForwardingServerCall<>(call) {
-          @Override
-          public void sendMessage(A answer) {
-            super.sendMessage(
-                answer instanceof AppendEntriesReplyProto reply
-                        && reply.getResult() == AppendResult.NOT_LEADER
-                    ? withoutCallId(call, reply)
-                    : answer);
-          }
-        };
-    return new SimpleForwardingServerCallListener<>(next.startCall(answeringCall, headers)) {
+    return new SimpleForwardingServerCallListener<>(
+        next.startCall(unlinkingRefusals(call), headers)) {
       /** The group of the last message; null if the message names none. */
       private @Nullable ByteString group;
 
@@ -162,6 +152,20 @@ final class GroupGate implements ServerInterceptor {
         } else {
           reject("this member follows a leader");
         }
+      }
+    };
+  }
+
+  /** Passes each refusal of a former leader's request through {@link #withoutCallId}. */
+  private static <Q, A> ServerCall<Q, A> unlinkingRefusals(ServerCall<Q, A> call) {
+    return new SimpleForwardingServerCall<>(call) {
+      @Override
+      public void sendMessage(A answer) {
+        super.sendMessage(
+            answer instanceof AppendEntriesReplyProto reply
+                    && reply.getResult() == AppendResult.NOT_LEADER
+                ? withoutCallId(call, reply)
+                : answer);
       }
     };
   }

@@ -125,17 +125,13 @@ class UndropTest {
   }
 
   @Test
-  void run_policyUsesAFunctionThatIsGone_closesThePolicyAndSaysSo() {
+  void run_typeOfAPolicyIsPurged_closesThePolicyAndSaysSo() {
     session.run(
-        """
-        CREATE FUNCTION is_known(id int) RETURNS boolean LANGUAGE sql AS 'SELECT id > 0';
-        CREATE POLICY known ON orders USING (is_known(buyer));
-        DROP TABLE orders
-        """);
-    session.run("DROP FUNCTION is_known");
+        "CREATE POLICY fresh ON users USING (s = 'new'::state); DROP TABLE orders, users; DROP TYPE state");
+    store.purge(oldest("sql_type_state").id());
 
-    assertThat(undrop("orders"))
-        .anyMatch(note -> note.contains("policy known of orders accepts no row"));
+    assertThat(undrop("users"))
+        .anyMatch(note -> note.contains("policy fresh of users accepts no row"));
     assertThat(session.run("SELECT qual FROM pg_policies")).containsExactly("false");
   }
 
