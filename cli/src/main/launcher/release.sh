@@ -61,12 +61,17 @@ find "$work" -name '*.so' | grep -E "/(linux|native)/.*$processor" | xargs cp -t
 find "$work/zstd" -type f ! -name '*.class' ! -path '*/META-INF/*' -delete
 "$java_home/bin/jar" --create --no-manifest --file "$zstd" -C "$work/zstd" .
 
-# train servers|commands CACHE: records what the JVM does for them. Adapters stay out of the cache, because they are machine code and
+# train servers|commands CACHE [JVM OPTION]: records what the JVM does for them. Adapters stay out of the cache, because they are machine code and
 # could use instructions that only this machine's processor has. The nodes' data is not in $work, which may be in memory.
 train() {
-  ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/$2 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
+  ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/$2 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching ${3:-}" \
     "$release/isochrone" train "$1" "$target/release/training/$1" >>"$target/release/training.log" 2>&1 || {
     echo "release.sh: the training failed; see $target/release/training.log" >&2
+    exit 1
+  }
+  # A second JVM writes the cache. If that JVM fails, the first one still ends with 0, and leaves an empty file.
+  [ -s "$work/$2" ] || {
+    echo "release.sh: the JVM could not write $2; see $target/release/training.log" >&2
     exit 1
   }
 }
@@ -76,7 +81,9 @@ touch --date="$time" "$release"/lib/*
 "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null # class data archive of the JDK
 echo "Training the ahead-of-time caches, which takes several minutes"
 train commands command.aot
-train servers server.aot
+# Linking the servers' lambdas ahead of time would make the JVM's table of method types larger than the 256 KiB that an object in the
+# cache may have.
+train servers server.aot -XX:-AOTInvokeDynamicLinking
 mv "$work"/*.aot "$release"
 rm -r "$target/release/training"
 
