@@ -144,7 +144,7 @@ class SqlRestoreTest {
     backUp();
 
     assertThatThrownBy(() -> restore("--table refunds --at " + moment))
-        .hasMessageContaining("bills_number_seq belongs to bills, which is live");
+        .hasMessageContaining("bills_number_seq belongs to default.bills, which is live");
   }
 
   @Test

@@ -32,8 +32,11 @@ final class Teller implements AutoCloseable {
           """,
           "CREATE INDEX ON transfers (payer)");
 
-  /** After these errors, the transaction has had no effect. */
-  private static final Set<String> REFUSED = Set.of("40001", "40P01");
+  /**
+   * After these errors, the transaction has had no effect. 58000 means that it needed a region
+   * whose only node is restarting.
+   */
+  private static final Set<String> REFUSED = Set.of("40001", "40P01", "58000");
 
   /** After these errors, the transaction may have committed. */
   private static final Set<String> UNKNOWN = Set.of("40003", "08006", "57P01");
@@ -83,9 +86,7 @@ final class Teller implements AutoCloseable {
     Awaitility.await("transfers in " + regions.get(place))
         .atMost(Duration.ofMinutes(3))
         .until(() -> acknowledged.size() >= goal || work.isDone());
-    if (work.isDone()) {
-      work.join();
-    }
+    assertThat(work).isNotDone();
   }
 
   private void run() {
