@@ -95,7 +95,7 @@ final class GroupGate implements ServerInterceptor {
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     return new SimpleForwardingServerCallListener<>(
         next.startCall(unlinkingRefusals(call), headers)) {
-      /** The group of the last message; null if the message names none. */
+      // The group of the last message; null if the message names none.
       private @Nullable ByteString group;
 
       private @Nullable RequestVoteRequestProto vote;
@@ -137,11 +137,9 @@ final class GroupGate implements ServerInterceptor {
         }
       }
 
-      /**
-       * Lets Ratis finish the call. A real vote, unlike a pre-vote, first waits until no leader can
-       * have a lease. The wait releases the group's lock. The vote is rejected if a leader keeps
-       * sending requests meanwhile, or the candidate has given up. All other calls pass at once.
-       */
+      // Lets Ratis finish the call. A real vote, unlike a pre-vote, first waits until no leader can
+      // have a lease. The wait releases the group's lock. The vote is rejected if a leader keeps
+      // sending requests meanwhile, or the candidate has given up. All other calls pass at once.
       private void endRequest() {
         RequestVoteRequestProto request = vote;
         if (group == null

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  * indexes. It is read as stored, without the SQL engine, which skips entries without rows.
  *
  * <p>Each owner has a {@code name} with a unique index. Each item has a serial in {@code number},
- * and an indexed foreign key to its owner. The rows of the two indexes are {@code
- * ownerEntries} and {@code itemEntries}.
+ * and an indexed foreign key to its owner. The rows of the two indexes are {@code ownerEntries} and
+ * {@code itemEntries}.
  */
 record IndexedCopy(
     Region region,
