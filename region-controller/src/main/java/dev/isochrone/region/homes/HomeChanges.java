@@ -337,7 +337,7 @@ final class HomeChanges {
 
   /**
    * Notes that a failed-over region is returning, so that writes wait for it again, or takes that
-   * back if {@code counts} is false. Only a region that begins to count raises the home version.
+   * back if {@code counts()} is false. Only a region that begins to count raises the home version.
    *
    * <p>The command names its failover by that failover's home version. It changes nothing if the
    * region's open failover is another one, or if the region is in the wanted state already.

@@ -90,12 +90,11 @@ public final class GrpcDepartureCalls implements DepartureCalls {
    * Asks a partition's leader whether its log has the pending departures of regions, and all peers
    * have applied its outbox. Returns why that is not so yet, or else empty.
    *
-   * <p>Two fields of the request can make the leader refuse. {@code partitions} is the number of
-   * partitions that this directory knows in the region. A leader that knows more was split
-   * meanwhile, and the controller would otherwise miss the new partition. {@code handsOver} says
-   * that some table has a limited number of copies, so that a departure can give its rows new
-   * holders. The leader must first put these rows into its outbox, so that the flush covers them
-   * too.
+   * <p>Two fields of the request can make the leader refuse. The first is the number of partitions
+   * that this directory knows in the region. A leader that knows more was split meanwhile, and the
+   * controller would otherwise miss the new partition. {@code handsOver} says that some table has a
+   * limited number of copies, so that a departure can give its rows new holders. The leader must
+   * first put these rows into its outbox, so that the flush covers them too.
    */
   @Override
   public CompletableFuture<Optional<String>> flush(Directory directory, OriginPartition partition) {

@@ -125,7 +125,7 @@ public final class LayoutSearch {
    * is held, because a descent would otherwise take it back at once. Only then may the table itself
    * change again.
    *
-   * @param takesOthers whether the tables around it are changed with it; see {@code takeOthers}
+   * @param takesOthers whether the tables around it are changed with it; see {@code takeOthers()}
    */
   private Layout jump(Layout from, int table, Choice choice, boolean takesOthers) {
     Map<Integer, Choice> next = new HashMap<>(from.choices());

@@ -62,7 +62,7 @@ record DeferredRow(RowBytes row, long skip) {
 
   private Iterator<Bytes> pages(Computation computation, Context context) {
     return new AbstractIterator<>() {
-      /** How many of the row's results were returned. A page reports 0 after the last of them. */
+      // How many of the row's results were returned. A page reports 0 after the last of them.
       private long done = skip;
 
       private boolean hasEnded;

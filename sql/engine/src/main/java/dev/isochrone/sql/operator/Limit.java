@@ -45,7 +45,7 @@ public record Limit(Node input, Bounds bounds) implements Stage {
     }
     Cursor rows = input.open(run);
     return new Cursor() {
-      /** The number of rows returned. It is negative while the offset is skipped. */
+      // The number of rows returned. It is negative while the offset is skipped.
       private long taken = -start;
 
       @Override

@@ -75,7 +75,8 @@ public final class PackedBytes extends AbstractList<Bytes> implements RandomAcce
   }
 
   /**
-   * Like {@link #get}, but takes the result of {@code addressOf}, which saves one load from memory.
+   * Like {@link #get}, but takes the result of {@code addressOf()}, which saves one load from
+   * memory.
    */
   public Bytes at(int address) {
     byte[] bytes = pages[address >>> PAGE_BITS];

@@ -79,7 +79,7 @@ public interface StagedCommit {
   List<TableSpec> upload(List<Upload> uploads);
 
   /**
-   * Like {@code upload}, but before the tables are closed, and any number of times. Other
+   * Like {@code upload()}, but before the tables are closed, and any number of times. Other
    * transactions may write the replaced tables until {@link #close}. Later uploads add puts and
    * deletions, each after a {@link #fence}.
    */

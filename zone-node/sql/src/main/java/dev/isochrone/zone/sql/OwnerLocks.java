@@ -267,7 +267,7 @@ final class OwnerLocks implements StoreLocks {
 
   /**
    * Runs a wait that takes part in the search for deadlocks. Afterwards the open transactions no
-   * longer count as waiting, and a transaction that {@code waits} has begun only for this wait is
+   * longer count as waiting, and a transaction that {@code waits()} has begun only for this wait is
    * rolled back.
    */
   void whileWaiting(Consumer<Supplier<Waits>> wait) {

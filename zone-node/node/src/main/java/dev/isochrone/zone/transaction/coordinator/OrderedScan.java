@@ -176,8 +176,8 @@ public final class OrderedScan {
   }
 
   /**
-   * Makes the sources of all ranges: one for each home, which {@code route} then divides among the
-   * partitions, and one for the transaction's own writes. A range gets the index of its first
+   * Makes the sources of all ranges: one for each home, which {@code route()} then divides among
+   * the partitions, and one for the transaction's own writes. A range gets the index of its first
    * source as its number, which orders equal positions of different ranges.
    */
   private List<OrderedSource> sources(Routes routes, TableSpec table) throws RefusedException {

@@ -65,7 +65,7 @@ final class BlockCompression {
   }
 
   /**
-   * Reverses {@code compress}.
+   * Reverses {@code compress()}.
    *
    * @param room returns an array of at least the given length, which gets the block
    */
