@@ -25,4 +25,13 @@ public interface Proposal {
   default Set<Integer> sharers() {
     return Set.of();
   }
+
+  /**
+   * Whether the leader may append this proposal in a term. If not, the proposal is refused with
+   * {@code NOT_LEADER}. A proposer that has decided by what it knew as the leader of one term
+   * allows only that term: it may lose and regain the leadership before the proposal is appended.
+   */
+  default boolean isValidIn(long term) {
+    return true;
+  }
 }

@@ -146,6 +146,19 @@ public abstract class GroupContract {
   }
 
   @Test
+  void propose_validInAnotherTermOnly_isRefused() {
+    Group<TestProposal> leader = harness.group(harness.leader());
+    long present = leader.term();
+
+    ProposeOutcome late =
+        harness.result(leader.propose(new TestProposal("late", term -> term == present - 1)));
+    harness.result(leader.propose(new TestProposal("in time", term -> term == present)));
+
+    assertThat(late).isEqualTo(new Refused(Reason.NOT_LEADER, Optional.empty()));
+    harness.awaitApplied(List.of("in time"));
+  }
+
+  @Test
   void apply_onlyProposerReceivesProposalObject() {
     MemberId leader = harness.leader();
     List<TestProposal> notes =

@@ -3,12 +3,19 @@ package dev.isochrone.consensus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
 
 /** A proposal for tests: an eight-byte stamp that the leader sets, followed by a text. */
 public final class TestProposal implements Proposal {
   private final byte[] entry;
+  private final LongPredicate validTerms;
 
   public TestProposal(String text) {
+    this(text, term -> true);
+  }
+
+  public TestProposal(String text, LongPredicate validTerms) {
+    this.validTerms = validTerms;
     byte[] bytes = text.getBytes(UTF_8);
     this.entry = ByteBuffer.allocate(Long.BYTES + bytes.length).putLong(0).put(bytes).array();
   }
@@ -16,6 +23,11 @@ public final class TestProposal implements Proposal {
   @Override
   public byte[] entry() {
     return entry;
+  }
+
+  @Override
+  public boolean isValidIn(long term) {
+    return validTerms.test(term);
   }
 
   void stamp(long stamp) {

@@ -174,7 +174,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
       throws StateMachineException {
     @SuppressWarnings("unchecked") // set by startTransaction, with the same type parameter
     PendingProposal<P> pendingProposal = (PendingProposal<P>) transaction.getStateMachineContext();
-    if (!serializedState.isServing() || pendingProposal == null || !pendingProposal.tryAppend()) {
+    if (!serializedState.isServing()
+        || pendingProposal == null
+        || !pendingProposal.proposal().isValidIn(term())
+        || !pendingProposal.tryAppend()) {
       throw new StateMachineException(
           "this member is not the leader, or the proposal has already failed",
           /* leaderShouldStepDown= */ false);
@@ -185,6 +188,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
       throw new StateMachineException("onAppend threw", e, /* leaderShouldStepDown= */ true);
     }
     return transaction;
+  }
+
+  private long term() {
+    return Objects.requireNonNull(division).getInfo().getCurrentTerm();
   }
 
   // Apply (on every member)

@@ -83,6 +83,11 @@ public final class SharedEntry implements Proposal {
     return entry;
   }
 
+  @Override
+  public boolean isValidIn(long term) {
+    return parts.stream().allMatch(part -> part.proposal().isValidIn(term));
+  }
+
   void onAppend() {
     parts.forEach(Part::onAppend);
     if (isPlain) {

@@ -324,7 +324,7 @@ final class SimulatedMember<P extends Proposal>
   private void appendWaiting() {
     while (!waiting.isEmpty()) {
       Pending<P> pending = waiting.remove();
-      if (!isLeader() || transferring) {
+      if (!isLeader() || transferring || !pending.proposal().isValidIn(term())) {
         pending.outcome().complete(refusal(Reason.NOT_LEADER));
         continue;
       }

@@ -26,6 +26,7 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.store.Codec;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.region.store.Term;
 import dev.isochrone.server.Stalls;
 import java.time.Duration;
 import java.util.List;
@@ -273,9 +274,15 @@ public final class ControlPlane {
    * the format level.
    */
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
+    return submit(command, Optional.empty());
+  }
+
+  /** The same, but the command enters the log only in this term, if one is given. */
+  public CompletableFuture<Outcome<GlobalDirectoryState>> submit(
+      GlobalDirectoryCommand command, Optional<Term> onlyIn) {
     int before = global().homes().versions().current();
     return sizeLimit
-        .guard(global(), command, () -> revertGuard.propose(withTime(command)))
+        .guard(global(), command, () -> revertGuard.propose(withTime(command), onlyIn))
         .thenApply(outcome -> {
           outcome.toOptional().ifPresent(state -> logHomeChanges(before, state));
           return outcome;
@@ -344,6 +351,11 @@ public final class ControlPlane {
     return globalDirectory instanceof VotingGlobalDirectory voted && voted.group().isMember()
         ? Optional.of(voted.group())
         : Optional.empty();
+  }
+
+  /** This controller's Raft term in the global directory, if it votes there. */
+  public Optional<Term> globalTerm() {
+    return globalDirectory.term();
   }
 
   /** Where the drivers of long operations report their attempts. */

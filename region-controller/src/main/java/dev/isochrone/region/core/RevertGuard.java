@@ -10,6 +10,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.store.Term;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -81,9 +82,15 @@ public final class RevertGuard {
 
   /** Applies the command, unless the directory has gone back in time. */
   CompletableFuture<Outcome<GlobalDirectoryState>> propose(GlobalDirectoryCommand command) {
+    return propose(command, Optional.empty());
+  }
+
+  /** The same, but the command enters the log only in this term, if one is given. */
+  CompletableFuture<Outcome<GlobalDirectoryState>> propose(
+      GlobalDirectoryCommand command, Optional<Term> onlyIn) {
     return isBehind()
-        ? then(confirm(), state -> directory.propose(command))
-        : directory.propose(command);
+        ? then(confirm(), state -> directory.propose(command, onlyIn))
+        : directory.propose(command, onlyIn);
   }
 
   /**
@@ -100,7 +107,7 @@ public final class RevertGuard {
     }
     // Init changes nothing in an existing cluster. It only serves to pass through the log.
     return directory
-        .propose(new GlobalDirectoryCommand.Init(cluster.get(), List.of()))
+        .propose(new GlobalDirectoryCommand.Init(cluster.get(), List.of()), Optional.empty())
         .thenApply(outcome -> outcome.flatMap(state -> compare(state, required)));
   }
 

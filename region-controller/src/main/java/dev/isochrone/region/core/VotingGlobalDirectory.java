@@ -8,6 +8,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
+import dev.isochrone.region.store.Term;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,10 +81,16 @@ public final class VotingGlobalDirectory implements GlobalDirectory {
   }
 
   @Override
-  public CompletableFuture<Outcome<GlobalDirectoryState>> propose(GlobalDirectoryCommand command) {
+  public Optional<Term> term() {
+    return group.isMember() ? Optional.of(group.term()) : Optional.empty();
+  }
+
+  @Override
+  public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
+      GlobalDirectoryCommand command, Optional<Term> onlyIn) {
     Optional<MemberEndpoint> other = group.isMember() ? Optional.empty() : voter.get();
     return unless(
         other.map(at -> Refusal.notLeader(at.region(), Optional.of(at.internal()))),
-        () -> group.propose(command));
+        () -> group.propose(command, onlyIn));
   }
 }

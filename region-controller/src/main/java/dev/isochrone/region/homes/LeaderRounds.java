@@ -3,7 +3,6 @@ package dev.isochrone.region.homes;
 import static dev.isochrone.server.FutureOutcomes.refused;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.isochrone.consensus.GroupId;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -11,6 +10,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.store.Term;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,10 +43,13 @@ final class LeaderRounds {
   /**
    * What a step works with.
    *
-   * @param ledger what this leader knows of leases in its present Raft term: when each region has
-   *     last renewed its lease, and which regions get no more. Each term begins with a new ledger
+   * @param term the Raft term in which a majority has confirmed this leader. A step must tie its
+   *     command to that term, because its thread can stall while another leader grants leases
+   * @param ledger what this leader knows of leases in that term: when each region has last renewed
+   *     its lease, and which regions get no more. Each term begins with a new ledger
    */
-  record Round(GlobalDirectoryState state, LeaseLedger ledger, long nowNanos) {}
+  record Round(
+      GlobalDirectoryState state, Optional<Term> term, LeaseLedger ledger, long nowNanos) {}
 
   /** Work for a confirmed leader. */
   @FunctionalInterface
@@ -68,9 +71,6 @@ final class LeaderRounds {
           });
     }
   }
-
-  /** A restored directory has another group, whose terms begin again. */
-  private record Term(GroupId group, long number) {}
 
   private final ControlPlane controlPlane;
   private final Ticker ticker;
@@ -157,7 +157,7 @@ final class LeaderRounds {
     if (steps.isEmpty()) {
       return;
     }
-    Optional<Term> term = term();
+    Optional<Term> term = controlPlane.globalTerm();
     var _ =
         controlPlane
             .revertGuard()
@@ -197,7 +197,7 @@ final class LeaderRounds {
    */
   private CompletableFuture<Void> run(
       List<Waiting<?>> steps, GlobalDirectoryState state, Optional<Term> term) {
-    if (!term().equals(term)) {
+    if (!controlPlane.globalTerm().equals(term)) {
       return refuse(
           steps, Refusal.later(RefusalCode.NO_LEADER, "the leader has changed", RETRY_AFTER));
     } else if (ledger == null || !ledgerTerm.equals(term)) {
@@ -208,17 +208,13 @@ final class LeaderRounds {
       followedNanos = OptionalLong.empty();
       ledgerTerm = term;
     }
-    Round round = new Round(state, ledger, ticker.nanos());
+    Round round = new Round(state, term, ledger, ticker.nanos());
     List<CompletableFuture<?>> running = new ArrayList<>();
     steps.forEach(step -> running.add(step.run(round)));
     if (!steps.get(steps.size() - 1).mayPropose()) {
       running.add(upkeep.apply(round));
     }
     return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
-  }
-
-  private Optional<Term> term() {
-    return controlPlane.votedDirectory().map(voted -> new Term(voted.id(), voted.group().term()));
   }
 
   private static CompletableFuture<Void> refuse(List<Waiting<?>> steps, Refusal refusal) {

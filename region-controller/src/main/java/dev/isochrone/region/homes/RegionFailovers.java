@@ -198,8 +198,7 @@ public final class RegionFailovers {
    */
   public CompletableFuture<Outcome<GlobalDirectoryState>> endDepartures(
       GlobalDirectoryCommand end) {
-    return rounds.change(
-        round -> unless(checkLostAreFenced(round), () -> submit(round.state(), end)));
+    return rounds.change(round -> unless(checkLostAreFenced(round), () -> submit(round, end)));
   }
 
   /**
@@ -228,7 +227,7 @@ public final class RegionFailovers {
         round.ledger().findRevoked().flatMap(r -> Operation.LEASES.check(Activity.FENCING, r));
     return unless(
             overlap.or(() -> checkLostAreFenced(round)),
-            () -> submit(round.state(), new LeaseCommand.SetLeases(settings)))
+            () -> submit(round, new LeaseCommand.SetLeases(settings)))
         .thenApply(outcome -> outcome.map(state -> leaseState(state, round.ledger())));
   }
 
@@ -336,7 +335,7 @@ public final class RegionFailovers {
     FailoverOrder order = request.order();
     if (order.keepsAll() && hasOpenCut(state, order) && !hasFailedOverSincePlan(state, request)) {
       LOG.warn("the heirs of {} shall keep all that they have", order.region());
-      return then(submit(state, command(state, order)), after -> done(plan));
+      return then(submit(round, command(state, order)), after -> done(plan));
     } else if (plan.stage() == Stage.DONE) {
       return done(plan);
     }
@@ -388,7 +387,7 @@ public final class RegionFailovers {
     LeasePolicy policy = state.leases();
     LeaseLedger ledger = round.ledger();
     if (policy.isOn() && !policy.isInForce() && leaseState(state, ledger).unaware().isEmpty()) {
-      return submit(state, new LeaseCommand.EnforceLeases(policy.version()));
+      return submit(round, new LeaseCommand.EnforceLeases(policy.version()));
     }
     // Only regions with partitions count, which leaves out witnesses.
     List<Region> regions =
@@ -421,7 +420,7 @@ public final class RegionFailovers {
       Round round, FailoverOrder order) {
     return unless(
             FailoverHeirs.checkPreviewed(round.state(), order),
-            () -> submit(round.state(), command(round.state(), order)))
+            () -> submit(round, command(round.state(), order)))
         .thenApply(outcome -> {
           Optional<Refusal> refusal = outcome.fold(state -> Optional.empty(), Optional::of);
           if (refusal.filter(why -> why.kind() == RefusalKind.UNKNOWN).isEmpty()) {
@@ -443,10 +442,14 @@ public final class RegionFailovers {
    * log.
    */
   private CompletableFuture<Outcome<GlobalDirectoryState>> submit(
-      GlobalDirectoryState state, GlobalDirectoryCommand command) {
+      Round round, GlobalDirectoryCommand command) {
+    GlobalDirectoryState state = round.state();
     return then(
         completedFuture(state.apply(command).outcome()),
-        next -> next.version() == state.version() ? done(state) : controlPlane.submit(command));
+        next ->
+            next.version() == state.version()
+                ? done(state)
+                : controlPlane.submit(command, round.term()));
   }
 
   private FailOver command(GlobalDirectoryState state, FailoverOrder order) {

@@ -12,6 +12,7 @@ import dev.isochrone.server.Threads;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -90,7 +91,8 @@ public final class DirectoryPropagation {
       // Without effect, because the cluster exists.
       var _ =
           directory.propose(
-              new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()));
+              new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()),
+              Optional.empty());
     }
     announcedVersion = state.version();
   }

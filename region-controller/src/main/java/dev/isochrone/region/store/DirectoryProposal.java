@@ -2,6 +2,7 @@ package dev.isochrone.region.store;
 
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.region.directory.CommandResult;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +13,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectoryProposal<S> implements Proposal {
   private final byte[] entry;
+  private final LongPredicate validTerms;
 
   /** Written by the apply thread; read after the log has reported the entry as applied. */
   private volatile @Nullable CommandResult<S> result;
 
-  DirectoryProposal(byte[] entry) {
+  DirectoryProposal(byte[] entry, LongPredicate validTerms) {
     this.entry = entry;
+    this.validTerms = validTerms;
   }
 
   @Override
   public byte[] entry() {
     return entry;
+  }
+
+  @Override
+  public boolean isValidIn(long term) {
+    return validTerms.test(term);
   }
 
   void onApplied(CommandResult<S> commandResult) {

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,12 +74,12 @@ public final class DirectoryStateMachine<C, S>
   }
 
   /**
-   * Creates a proposal for the command.
+   * Creates a proposal for the command, which may be appended only in the valid terms.
    *
    * @throws IllegalArgumentException if the encoded command does not decode to the same value. In
    *     the log such an entry would stop every member at each start
    */
-  DirectoryProposal<S> proposal(C command) {
+  DirectoryProposal<S> proposal(C command, LongPredicate validTerms) {
     Bytes bytes = type.commands().encode(command);
     try {
       if (!type.commands().decode(bytes).equals(command)) {
@@ -87,7 +88,7 @@ public final class DirectoryStateMachine<C, S>
     } catch (FormatException e) {
       throw new IllegalArgumentException("the command can't be decoded after encoding", e);
     }
-    return new DirectoryProposal<>(bytes.toArray());
+    return new DirectoryProposal<>(bytes.toArray(), validTerms);
   }
 
   /** The state after the rest of this stopped member's log, committed or not. Changes nothing. */

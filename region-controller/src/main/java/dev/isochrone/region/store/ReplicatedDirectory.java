@@ -121,6 +121,12 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return group().id();
   }
 
+  /** This member's present term. */
+  public Term term() {
+    Group<?> group = group();
+    return new Term(group.id(), group.term());
+  }
+
   /** The state of this member with its log position, for another member. */
   public ExportedCheckpoint export() {
     return replica.stateMachine().export();
@@ -159,13 +165,26 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
    * the member to ask. After {@code OUTCOME_UNKNOWN} the same command may be proposed again.
    */
   public CompletableFuture<Outcome<S>> propose(C command) {
+    return propose(command, Optional.empty());
+  }
+
+  /**
+   * Like {@link #propose(Object)}.
+   *
+   * @param onlyIn the only term in which the command may enter the log; empty for any term
+   */
+  public CompletableFuture<Outcome<S>> propose(C command, Optional<Term> onlyIn) {
+    Replica<C, S> own = replica;
+    GroupId group = own.group().id();
     DirectoryProposal<S> proposal;
     try {
-      proposal = replica.stateMachine().proposal(command);
+      proposal =
+          own.stateMachine()
+              .proposal(command, term -> onlyIn.stream().allMatch(new Term(group, term)::equals));
     } catch (IllegalArgumentException e) {
       return refused(Refusal.of(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
     }
-    return replica.group().propose(proposal).thenApply(outcome -> toOutcome(proposal, outcome));
+    return own.group().propose(proposal).thenApply(outcome -> toOutcome(proposal, outcome));
   }
 
   private Outcome<S> toOutcome(DirectoryProposal<S> proposal, ProposeOutcome outcome) {

@@ -11,8 +11,10 @@ import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.store.Term;
 import dev.isochrone.region.tables.TableCommand;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +38,13 @@ class RevertGuardTest {
     }
 
     @Override
+    public Optional<Term> term() {
+      return Optional.empty();
+    }
+
+    @Override
     public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
-        GlobalDirectoryCommand command) {
+        GlobalDirectoryCommand command, Optional<Term> onlyIn) {
       CommandResult<GlobalDirectoryState> result = committed.apply(command);
       committed = result.state();
       applied = committed;

@@ -47,6 +47,7 @@ import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.store.Codec;
+import dev.isochrone.region.store.Term;
 import dev.isochrone.region.tables.TableCommand.CreateTable;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.home.ScopePaths;
@@ -187,8 +188,13 @@ public final class HomeFixture {
           }
 
           @Override
+          public Optional<Term> term() {
+            return Optional.empty();
+          }
+
+          @Override
           public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
-              GlobalDirectoryCommand command) {
+              GlobalDirectoryCommand command, Optional<Term> onlyIn) {
             Optional<Refusal> refusal = attempt(command);
             return completedFuture(
                 refusal.isPresent() ? Outcome.refused(refusal.get()) : Outcome.done(state));

@@ -5,6 +5,7 @@ import static dev.isochrone.region.directory.Places.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
@@ -22,6 +23,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.format.GlobalStateCodec;
+import dev.isochrone.region.store.Term;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.failover.FailoverOrder;
@@ -32,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,10 +42,15 @@ import org.junit.jupiter.api.Test;
 /** Asia has just renewed a lease of ten seconds. */
 class RegionFailoversTest {
   private static final ClusterId CLUSTER = Places.CLUSTER.id();
+  private static final GroupId GROUP = new GroupId(new UUID(1, 1));
 
   private GlobalDirectoryState state = Places.allPlaced();
   private Duration now = Duration.ZERO;
   private RegionFailovers failovers;
+  private long term = 1;
+
+  /** How many terms pass between the decision for a failover and its proposal. */
+  private int termsBeforeFailover;
 
   @BeforeEach
   void grantLease() {
@@ -144,6 +152,22 @@ class RegionFailoversTest {
     assertThat(send(order)).isInstanceOf(Outcome.Done.class);
     assertThat(state.homes().isFailedOver(ASIA)).isTrue();
     assertThat(send(order)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void failOver_leaderStallsThroughTwoElections_waitsForTheLeaseAgain() {
+    FailoverOrder order = preview();
+    now = Duration.ofSeconds(11);
+
+    termsBeforeFailover = 2;
+    var _ = send(order);
+    termsBeforeFailover = 0;
+    var _ = send(order);
+    assertThat(state.homes().isFailedOver(ASIA)).isFalse();
+
+    now = Duration.ofSeconds(22);
+    var _ = send(order);
+    assertThat(state.homes().isFailedOver(ASIA)).isTrue();
   }
 
   @Test
@@ -256,8 +280,20 @@ class RegionFailoversTest {
           }
 
           @Override
+          public Optional<Term> term() {
+            return Optional.of(new Term(GROUP, term));
+          }
+
+          @Override
           public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
-              GlobalDirectoryCommand command) {
+              GlobalDirectoryCommand command, Optional<Term> onlyIn) {
+            if (command instanceof HomeCommand.FailOver) {
+              term += termsBeforeFailover;
+            }
+            if (onlyIn.isPresent() && !onlyIn.equals(term())) {
+              return CompletableFuture.completedFuture(
+                  Outcome.refused(Refusal.notLeader(EU, Optional.empty())));
+            }
             CommandResult<GlobalDirectoryState> result = state.apply(command);
             state = result.state();
             return CompletableFuture.completedFuture(result.outcome());
