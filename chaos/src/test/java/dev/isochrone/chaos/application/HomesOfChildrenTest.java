@@ -55,6 +55,21 @@ class HomesOfChildrenTest {
   }
 
   @Test
+  @Order(0)
+  void newHome_waitsForAWriterOfOneTable_holdsNoOtherTable() throws Exception {
+    run("residency create growing --regions eu-west");
+    createShop("busy", ", residency = 'growing'");
+    run("residency alter growing --regions eu-west,us-east");
+    us.run("BEGIN", "LOCK TABLE orders IN ROW EXCLUSIVE MODE");
+
+    var state = cluster.startBlocked(eu, AGAIN);
+    us.run("LOCK TABLE customers, lines IN ROW EXCLUSIVE MODE NOWAIT", "COMMIT");
+
+    assertThat(state.get()).isEqualTo("00000");
+    assertThat(orderLocally(us)).containsExactly("us-east");
+  }
+
+  @Test
   @Order(1)
   void domain_gainsAndLosesARegion_childrenHaveTheHomesOfTheirParents() throws Exception {
     run("residency create west --regions eu-west");

@@ -104,12 +104,34 @@ final class OnlineRewrites {
    */
   static void run(Editor editor, Table table, Consumer<Editor> edits) {
     OnlineRewrites rewrites = new OnlineRewrites(editor);
-    if (rewrites.suits(table)) {
+    List<Table> family = rewrites.familyOf(table);
+    if (rewrites.suits(table, family)) {
       edits.accept(
           new Editor(editor.library(), editor.context(), editor.mode(), Optional.of(rewrites)));
       rewrites.finish();
     } else {
+      rewrites.lockTogether(family);
       edits.accept(editor);
+    }
+  }
+
+  /** The <b>family</b> of a table: the table itself, and all that take their homes from it. */
+  private List<Table> familyOf(Table table) {
+    return stored.tables().stream()
+        .filter(each ->
+            Reference.homeLineage(stored, each).stream().anyMatch(own -> own.oid() == table.oid()))
+        .toList();
+  }
+
+  /**
+   * Locks a family at once. The edits would lock one table after the other, and deadlock with an
+   * application that uses these tables in another order.
+   */
+  private void lockTogether(List<Table> family) {
+    if (family.size() > 1 && editor.mode() == Editor.Mode.WITHOUT_READERS) {
+      List<TableSpec> tables =
+          family.stream().map(Table::spec).filter(workspace::isLockable).toList();
+      context.locks().lockAllGently(tables, LockMode.ACCESS_EXCLUSIVE, () -> {});
     }
   }
 
@@ -130,12 +152,11 @@ final class OnlineRewrites {
    *       inside another statement, as in a function.
    *   <li>The transaction has written no rows, and does not need a staged commit yet for DDL,
    *       closed tables or stored locks.
-   *   <li>This node can follow the changes of the table's parents and of its <b>family</b>: the
-   *       table itself, and all tables that take their homes from it.
+   *   <li>This node can follow the changes of the table's parents and of its family.
    *   <li>The family has at least {@code rowsMin} rows.
    * </ul>
    */
-  private boolean suits(Table table) {
+  private boolean suits(Table table, List<Table> family) {
     StoreTransaction.Options options = context.transaction().stored().options();
     if (!context.store().isOn(FormatFeature.STORED_LOCKS)
         || !options.isSingleStatement()
@@ -145,12 +166,6 @@ final class OnlineRewrites {
         || workspace.needsStages()) {
       return false;
     }
-    List<Table> family =
-        stored.tables().stream()
-            .filter(each ->
-                Reference.homeLineage(stored, each).stream()
-                    .anyMatch(own -> own.oid() == table.oid()))
-            .toList();
     return Stream.concat(
                 family.stream(), stored.referencesFrom(table).stream().map(Reference::parent))
             .allMatch(this::canFollow)
