@@ -404,11 +404,11 @@ final class OperationStream {
         return;
       }
       unanswered -= batch.size();
-      send(batch.build());
+      boolean isSent = send(batch.build());
       batch = new AnswerBatch();
-      isLast = isClosing && unanswered == 0 && !isEnded;
-      isEnded |= isLast;
-      if (isLast) {
+      isLast = !isSent || (isClosing && unanswered == 0);
+      isEnded = isLast;
+      if (isLast && isSent) {
         caller.onCompleted();
       }
     }
@@ -420,15 +420,16 @@ final class OperationStream {
   }
 
   /**
-   * Sends answers. This may run on an apply thread, so an error of one call must not propagate and
-   * stop the replica.
+   * Sends answers, and returns false if that fails. This may run on an apply thread, so an error of
+   * one call must not propagate and stop the replica.
    */
-  @GuardedBy("lock") private void send(OperationAnswers answers) {
+  @GuardedBy("lock") private boolean send(OperationAnswers answers) {
     try {
       caller.onNext(answers);
+      return true;
     } catch (RuntimeException e) {
       LOG.warn("could not send answers to a caller; ending its operation stream", e);
-      isEnded = true;
+      return false;
     }
   }
 
