@@ -94,11 +94,19 @@ class ShortStatementsTest {
         Sql atFollower = connect(cluster, /* isLeader= */ false)) {
       atLeader.run("BEGIN", SHOP, "COMMIT");
       Request write = n -> atLeader.run("UPDATE products SET price = price + 1 WHERE id = " + n);
+      awaitBudget(
+          () -> count(cluster, write, n -> showPage(atLeader, n), MEDIAN),
+          new Counts(0, 3, 12, 4, 0, 0));
+      awaitBudget(
+          () -> count(cluster, n -> {}, n -> showPage(atFollower, n), MEDIAN),
+          new Counts(0, 3, 12, 4, 4, 0));
+      // After a write, a query finds the follower behind, and asks the leader a second time. The
+      // node then skips its follower for 100 ms, so only a slow machine pays that in each page.
+      awaitBudget(
+          () -> count(cluster, write, n -> showPage(atFollower, n), MEDIAN),
+          new Counts(0, 3, 12, 5, 5, 0));
       for (Sql sql : List.of(atLeader, atFollower)) {
         boolean isRemote = sql.equals(atFollower);
-        awaitBudget(
-            () -> count(cluster, write, n -> showPage(sql, n), MEDIAN),
-            new Counts(0, 3, 12, 4, isRemote ? 4 : 0, 0));
         awaitBudget(
             () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n), LEAST),
             new Counts(0, 0, 2, 1, isRemote ? 4 : 0, 1));
