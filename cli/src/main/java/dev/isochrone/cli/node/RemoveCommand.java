@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description =
-        "Removes a stopped node that stores nothing from the directory, so that nobody expects it"
-            + " any more.",
+        "Removes a stopped node that stores nothing from the directory, so that the cluster stops"
+            + " expecting it.",
     footer = "  isochrone node remove eu-west-a")
 public final class RemoveCommand extends PrintingCommand {
   @Mixin private ClusterOptions cluster = new ClusterOptions();

@@ -68,7 +68,8 @@ public final class ReferenceReader {
    * ({@code ForeignKeys.checkOtherDomains}). The task carries only the referenced values of the
    * parents, and not their homes. That is enough, because a global parent gives no homes.
    *
-   * <p>The error always names the first parent, even if the child refers to another one.
+   * <p>The error's detail names the first parent, whichever the child refers to. No client sees
+   * that detail, because errors leave a domain without their values.
    *
    * @param keys the values of each parent in the referenced columns
    */
