@@ -77,11 +77,15 @@ final class KafkaSink implements AutoCloseable {
           RetriableException.class,
           ApplicationRecoverableException.class,
           TransactionAbortableException.class,
-          InvalidTxnStateException.class,
           OutOfOrderSequenceException.class);
 
+  /** A sink that is fenced in the middle of a transaction may only learn that this is aborted. */
   private static final List<Class<?>> FENCED =
-      List.of(ProducerFencedException.class, InvalidProducerEpochException.class);
+      List.of(
+          ProducerFencedException.class,
+          InvalidProducerEpochException.class,
+          InvalidTxnStateException.class);
+
   private static final List<Class<?>> TOO_LARGE =
       List.of(RecordTooLargeException.class, RecordBatchTooLargeException.class);
 
