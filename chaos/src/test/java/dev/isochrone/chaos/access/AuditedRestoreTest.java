@@ -41,7 +41,7 @@ class AuditedRestoreTest {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, /* autoFlush= */ true);
     String line =
-        "directory restore --cluster secured --controller %s --without us-east --yes -o json --timeout 60 --tls-ca %s --tls-cert %s --tls-key %s"
+        "directory restore --cluster local --controller %s --without us-east --yes -o json --timeout 60 --tls-ca %s --tls-cert %s --tls-key %s"
             .formatted(
                 cluster.controller(),
                 cluster.tlsFile("ca.crt"),

@@ -3,6 +3,8 @@ package dev.isochrone.chaos.access;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -53,15 +55,20 @@ class ReturningRightsTest {
     run("CREATE ROLE a; CREATE ROLE b; CREATE ROLE c; CREATE ROLE stranger");
     run("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE u (LIKE t INCLUDING ALL)");
     run("INSERT INTO t VALUES (1), (2), (3), (4); INSERT INTO u VALUES (1), (2)");
+    WrappingKeyUri key = WrappingKeys.createFile(dir.resolve("backup.key"));
     int seen = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      seen += play(dir.resolve("backup-" + round));
+      seen += play(dir.resolve("backup") + " --key " + key);
     }
     assertThat(seen).isGreaterThan(ROUNDS);
   }
 
-  /** Returns how many rows the roles read afterwards. */
-  private int play(Path backup) throws SQLException {
+  /**
+   * Returns how many rows the roles read afterwards.
+   *
+   * @param backup the place of the backup, and the option with its key
+   */
+  private int play(String backup) throws SQLException {
     for (int i = 0; i < 5; i++) {
       run(change());
     }

@@ -80,7 +80,7 @@ enum Feature {
         cell.awaitNames("Eve", "Bob");
       }),
   LOCK(
-      "[row locks](sql-locks.md)",
+      "[row locks](../guarantees/locks.md)",
       cell -> {
         cell.run("BEGIN; SELECT FROM people WHERE id = 1 FOR UPDATE");
         try (Sql other = cell.cluster().connectSql(Cluster.US)) {
@@ -91,7 +91,7 @@ enum Feature {
         }
       }),
   LARGE(
-      "[large values](sql-tables.md#large-values)",
+      "[large values](../key-value/sql-tables.md#large-values)",
       cell -> {
         cell.run(
             "ALTER TABLE people ADD story text",
@@ -108,7 +108,7 @@ enum Feature {
         cell.await("TABLE total", "1");
       }),
   CONTINUOUS(
-      "[continuous views](queries.md)",
+      "[continuous views](../developing/queries.md)",
       cell -> {
         cell.run(
             "CREATE MATERIALIZED VIEW total WITH (residency = 'us', refresh = 'continuous') AS SELECT count(*) FROM people",
@@ -116,20 +116,20 @@ enum Feature {
         cell.await("TABLE total", "1");
       }),
   GRPC(
-      "[writes through gRPC](sql-tables.md#writes)",
+      "[writes through gRPC](../key-value/sql-tables.md#writes)",
       cell -> {
         cell.command("put TABLE KEY {\"name\":\"Eve\"}");
         cell.awaitNames("Eve", "Bob");
       }),
   PAST(
-      "[reads of the past](history.md)",
+      "[reads of the past](../developing/history.md)",
       cell -> {
         HlcTimestamp before = Cluster.now();
         cell.run("DELETE FROM people");
         assertThat(cell.command("get TABLE KEY --as-of " + before)).contains("Ada");
       }),
   FEED(
-      "[feeds](feeds.md)",
+      "[feeds](../developing/feeds.md)",
       cell -> {
         HlcTimestamp before = Cluster.now();
         cell.run("UPDATE people SET name = 'Eve' WHERE id = 1");
@@ -137,7 +137,7 @@ enum Feature {
             .containsPattern("update .*Ada.*Eve");
       }),
   BACKUP(
-      "[restore to a moment](operating/backup.md)",
+      "[restore to a moment](../setup/backup.md)",
       cell -> {
         String place = cell.dir().resolve(cell.schema()) + " --key " + cell.newKey();
         String round =
@@ -151,20 +151,20 @@ enum Feature {
         cell.await("SELECT name FROM people_copy", "Eve", "Bob");
       }),
   UNDROP(
-      "[undrop](operating/backup.md#undrop)",
+      "[undrop](../setup/backup.md#undrop)",
       cell -> {
         cell.run("DROP TABLE people");
         cell.command("table undrop TABLE");
         cell.awaitNames("Ada", "Bob");
       }),
   EXPIRY(
-      "[expiry](data-model.md#expiry)",
+      "[expiry](../key-value/data-model.md#expiry)",
       cell -> {
         cell.run("ALTER TABLE people SET (ttl = 'until')");
         cell.awaitNames("Bob");
       }),
   ERASURE(
-      "[erasure](operating/erasure.md)",
+      "[erasure](../operating/erasure.md)",
       cell -> {
         HlcTimestamp before = Cluster.now();
         cell.run("SELECT * FROM erase('people', 1)");
@@ -174,7 +174,7 @@ enum Feature {
             .doesNotContain("Ada");
       }),
   SUBJECT(
-      "[subjects](operating/subjects.md)",
+      "[subjects](../operating/subjects.md)",
       cell -> {
         cell.run(
             "SELECT create_subject('%s', '%s', 'people/3')".formatted(cell.schema(), cell.newKey()),
@@ -184,7 +184,7 @@ enum Feature {
         cell.awaitNames("Ada", "Bob");
       }),
   RELOCATION(
-      "[fewer copies](operating/relocation.md)",
+      "[fewer copies](../operating/relocation.md)",
       cell -> {
         cell.command("table relocate TABLE --copies none");
         cell.await(
@@ -193,7 +193,7 @@ enum Feature {
         cell.awaitNames("Ada", "Bob");
       }),
   RESIDENCY(
-      "[residency](residency.md) in one domain",
+      "[residency](../developing/residency.md) in one domain",
       cell -> {
         cell.run(
             "CREATE TABLE notes (id int PRIMARY KEY) WITH ("
@@ -204,7 +204,7 @@ enum Feature {
             .contains("inside their domains");
       }),
   TRIGGER(
-      "[triggers](sql-triggers.md)",
+      "[triggers](triggers.md)",
       cell -> {
         cell.run(
             "CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.name := upper(NEW.name); RETURN NEW; END'",
@@ -223,7 +223,7 @@ enum Feature {
         cell.await("SELECT area FROM boxes", "9");
       }),
   INVERTED(
-      "[inverted indexes](sql-search.md)",
+      "[inverted indexes](search.md)",
       cell -> {
         cell.run(
             "CREATE INDEX ON people USING gin (to_tsvector('simple', name))",
@@ -231,7 +231,7 @@ enum Feature {
         cell.await("SELECT id FROM people WHERE to_tsvector('simple', name) @@ 'ada'", "1", "2");
       }),
   POLICY(
-      "[row security](sql-roles.md#row-security)",
+      "[row security](roles.md#row-security)",
       cell -> {
         cell.run(
             "ALTER TABLE people ENABLE ROW LEVEL SECURITY",
@@ -242,7 +242,7 @@ enum Feature {
         cell.awaitNames("Bob");
       }),
   VERIFY(
-      "[verify](operating/verify.md)",
+      "[verify](../recovery/verify.md)",
       cell -> {
         cell.await("SELECT coalesce(sum(found), 0) FROM verify_indexes('people')", "0");
       });

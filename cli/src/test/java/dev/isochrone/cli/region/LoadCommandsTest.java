@@ -245,7 +245,8 @@ class LoadCommandsTest {
       for (Row row : loaded) {
         hidden(load, "parts").put(row);
         if (row.id() == 16) {
-          done(run("partition split us-east 0"));
+          // The controller may not have a connection to a node that has just started.
+          eventually(() -> done(run("partition split us-east 0")));
           cluster.stopController(leader);
           eventually(() ->
               assertThat(ALL)

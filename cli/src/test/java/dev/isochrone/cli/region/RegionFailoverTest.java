@@ -191,7 +191,7 @@ class RegionFailoverTest {
               run("scan users %s -c strong --timeout 1", key(1)),
               ExitCode.LATER,
               "no region lease"));
-      assertThat(run("status").out()).contains("no region lease", "operating/failover.md");
+      assertThat(run("status").out()).contains("no region lease", "recovery/failover.md");
       done(run("get users %s -c eventual --region %s", key(1), failed));
       cluster.startControllers(heir, third);
       users.with(WriteConcern.ALL).put(key(2), row("renewed"));

@@ -25,10 +25,12 @@ class SubjectCreateTest {
           """
           table create carts --key id --policy lww
           replication pause --from us-east --to eu-west
+          replication pause --from eu-west --to us-east
           put carts ann {"item":"tea"} --region us-east\
           """);
       long written = cluster.now().millis();
-      // The command may miss the rows of the last 5 s.
+      // Both copies fall behind, or the command would search the other one. It may miss the rows of
+      // the last 5 s.
       eventually(() -> assertThat(cluster.now().millis()).isGreaterThan(written + 5_000));
 
       Command behind = cluster.run(CREATE + " --timeout 10");
