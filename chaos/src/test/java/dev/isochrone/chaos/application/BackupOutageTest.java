@@ -148,6 +148,10 @@ class BackupOutageTest {
   void backupAndHistory_cutOffRegionHasLateWrites_outlastItsFailoverAndFailback() throws Exception {
     Region heir = cluster.standbysOf(US).get(0);
     HlcTimestamp before = cluster.present();
+    // These scans wait until the copies have passed that moment, so the failover won't revert it.
+    for (Sql each : List.of(eu, asia)) {
+      assertThat(each.rows(americanAsOf(before))).containsExactly("1");
+    }
     links("pause");
     us.run("INSERT INTO american VALUES (2)");
     eu.run("INSERT INTO european VALUES (1)");

@@ -17,6 +17,7 @@ import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -215,7 +216,13 @@ final class Cluster implements AutoCloseable {
   /** Splits a partition, which gives the region a further log. */
   void split(Region region) throws RefusedException {
     try (IsochroneClient client = connect(region)) {
-      PartitionSplit split = client.partitions().split(region, 1);
+      // The controller may not have a connection to a node that has just started.
+      PartitionSplit split =
+          patiently()
+              .ignoreExceptionsMatching(e ->
+                  e instanceof RefusedException refused
+                      && refused.refusal().code() == RefusalCode.NOT_READY)
+              .until(() -> client.partitions().split(region, 1), any -> true);
       patiently().until(() -> client.partitions().hasEnded(region, split));
     }
   }
@@ -297,12 +304,13 @@ final class Cluster implements AutoCloseable {
     overrides.traps.beforeRequest = onRequest;
   }
 
-  /** A counter of the metrics, over all running nodes. */
-  long sum(String counter) {
+  /** A counter or gauge of the metrics, over all running nodes. */
+  long sum(String meter) {
     return servers().nodes().stream()
         .flatMap(id -> servers().node(id).stream())
         .map(node -> node.metrics().registry())
-        .mapToLong(meters -> (long) meters.get(counter).functionCounter().count())
+        .mapToLong(
+            meters -> (long) meters.get(meter).meter().measure().iterator().next().getValue())
         .sum();
   }
 

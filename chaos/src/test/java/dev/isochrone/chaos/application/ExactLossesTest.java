@@ -85,6 +85,8 @@ class ExactLossesTest {
     cluster.split(AP);
     run(AP, SINCE);
     run("partition merge ap-south 2");
+    // The base of the lost row is in that history, which a restart would take.
+    patiently().until(() -> cluster.sum("isochrone_history_pending_copies") == 0);
     cluster.kill(AP);
     cluster.servers().start(cluster.node(AP).id());
 

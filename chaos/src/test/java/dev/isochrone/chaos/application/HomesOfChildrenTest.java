@@ -145,7 +145,9 @@ class HomesOfChildrenTest {
         Sql heir = own.connectSql(EU)) {
       heir.run(
           "CREATE TABLE customers (id serial PRIMARY KEY) WITH (locality = 'by-row')",
-          "INSERT INTO customers (sql_home) VALUES ('us-east')");
+          "SET isochrone.write_concern = 'all'", // Otherwise the failover may lose this row.
+          "INSERT INTO customers (sql_home) VALUES ('us-east')",
+          "RESET isochrone.write_concern");
       own.kill(US);
       String child =
           CHILD + "; INSERT INTO %1$s SELECT n * 1024, id FROM customers, generate_series(0, 2) n";

@@ -151,6 +151,9 @@ class LargeWorkFaultsTest {
         CommitTrap trap = hold(us, work, Point.APPLYING)) {
       cluster.kill(US);
       cluster.restart(US);
+      if (work == Work.LOAD && trap.isDecided()) {
+        awaitNewRows(); // A load locks only its new rows, so no other write waits for its recovery.
+      }
 
       assertState(EU, trap.isDecided() ? work.whole : UNDONE);
     }
@@ -232,6 +235,12 @@ class LargeWorkFaultsTest {
     CommitTrap trap = cluster.trap(sql, point);
     assertThat(trap.start(work.statement)).isNotDone();
     return trap;
+  }
+
+  private void awaitNewRows() throws SQLException {
+    try (Sql sql = connect(EU)) {
+      Cluster.patiently().until(() -> !sql.rows("SELECT id FROM c WHERE id = -1").isEmpty());
+    }
   }
 
   private void assertState(Region region, String expected) throws SQLException {
