@@ -22,18 +22,18 @@ enum Play {
   /** The {@link Rounds}, which have their own workloads. */
   ROUNDS;
 
-  private static final int SEEDS_PER_ROUND = 10;
-
-  /** Draws few, so that their sessions meet often. The shop has the most features. */
+  /** Draws few workloads, so that their sessions meet often. */
   static Set<Play> draw(RandomGenerator random) {
-    if (random.nextInt(SEEDS_PER_ROUND) == 0) {
-      return Set.of(ROUNDS);
-    }
-    List<Play> workloads = List.copyOf(EnumSet.complementOf(EnumSet.of(ROUNDS)));
     Set<Play> plays = EnumSet.noneOf(Play.class);
     for (int left = random.nextInt(1, 4); left > 0; left--) {
-      plays.add(random.nextInt(5) == 0 ? SHOP : workloads.get(random.nextInt(workloads.size())));
+      plays.add(drawWorkload(random));
     }
     return plays;
+  }
+
+  /** Prefers the shop, which has the most features. */
+  static Play drawWorkload(RandomGenerator random) {
+    List<Play> workloads = List.copyOf(EnumSet.complementOf(EnumSet.of(ROUNDS)));
+    return random.nextInt(5) == 0 ? SHOP : workloads.get(random.nextInt(workloads.size()));
   }
 }

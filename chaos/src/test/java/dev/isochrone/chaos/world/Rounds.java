@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.world;
 
+import static dev.isochrone.chaos.operator.plan.Story.OLDER_NODE;
+import static dev.isochrone.chaos.operator.plan.Story.OLDER_REGION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.check.Verdict;
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
 final class Rounds {
   private Rounds() {}
 
-  static void play(Servers servers, Story story)
+  static void play(Servers servers, Aim aim, Story story)
       throws IOException, InterruptedException, RefusedException {
     story.allowErrors();
     SimulatedDeployment deployment = new SimulatedDeployment(servers, story);
@@ -54,7 +56,9 @@ final class Rounds {
                 events,
                 new StopSignal(),
                 "simulated"),
-            new Planner(Draws.below(1_000_000), /* only= */ Set.of()));
+            new Planner(
+                Draws.below(1_000_000),
+                /* only= */ aim == Aim.OLDER_DISKS ? Set.of(OLDER_NODE, OLDER_REGION) : Set.of()));
     playRound(soak);
     if (deployment.servers().stream().map(LocalDeployment.Server::region).distinct().count()
         < Shape.REGIONS.size()) {

@@ -38,7 +38,8 @@ public final class Seeds {
     boolean hasFailed = false;
     for (long seed : parse(args[0]).toArray()) {
       Scheduler scheduler = new Scheduler(seed);
-      Set<Play> plays = Play.draw(scheduler.random());
+      Aim aim = Aim.of(seed);
+      Set<Play> plays = aim.drawPlays(scheduler.random());
       if (options.stream().anyMatch(option -> isWithout(plays, option))) {
         continue;
       } else if (options.contains("--trace")) {
@@ -46,7 +47,7 @@ public final class Seeds {
       }
       Story story =
           new Story(scheduler, Optional.of(System.out).filter(any -> options.contains("--log")));
-      Optional<Throwable> failure = Simulation.run(scheduler, plays, story);
+      Optional<Throwable> failure = Simulation.run(scheduler, aim, plays, story);
       System.out.println(
           "seed %s %s after %s s and %s turns, trace %s, reached %s"
               .formatted(

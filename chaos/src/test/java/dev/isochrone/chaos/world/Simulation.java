@@ -27,15 +27,18 @@ import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.chaos.world.cluster.ShortFaults;
 import dev.isochrone.chaos.world.cluster.Story;
 import dev.isochrone.chaos.world.cluster.Together;
+import dev.isochrone.chaos.world.jvm.RareState;
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.machine.Machine;
 import dev.isochrone.chaos.world.machine.Network;
+import dev.isochrone.chaos.world.machine.Program;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One seed. It starts a cluster and the application, plays short faults, and in most seeds the loss
@@ -87,9 +90,8 @@ final class Simulation {
   }
 
   /** Plays the scheduler's seed, and returns the first failure. */
-  static Optional<Throwable> run(Scheduler scheduler, Set<Play> plays, Story story) {
-    boolean playsRounds = plays.contains(Play.ROUNDS);
-    Shape shape = Shape.draw(scheduler.random(), playsRounds);
+  static Optional<Throwable> run(Scheduler scheduler, Aim aim, Set<Play> plays, Story story) {
+    Shape shape = aim.drawShape(scheduler.random());
     Network network = new Network(scheduler, shape.distance());
     Machine desk = network.add("operator", Shape.REGIONS.get(0).name());
     Thread main =
@@ -98,10 +100,10 @@ final class Simulation {
                 "operator",
                 () -> {
                   story.step(shape + ", playing " + plays);
-                  if (playsRounds) {
-                    Rounds.play(new Servers(network, shape), story);
+                  if (plays.contains(Play.ROUNDS)) {
+                    Rounds.play(new Servers(network, shape), aim, story);
                   } else {
-                    new Simulation(network, shape, plays, story).play();
+                    new Simulation(network, shape, plays, story).play(aim);
                   }
                   scheduler.end();
                 });
@@ -118,14 +120,19 @@ final class Simulation {
     return error;
   }
 
-  private void play() throws SQLException {
+  private void play(Aim aim) throws SQLException {
     install();
     List<Traffic> traffic = regions.stream().map(this::startTraffic).toList();
     playShortFaults(Draws.below(5), regions);
-    switch (Draws.below(8)) {
-      case 0 -> playJoin();
-      case 1, 2 -> {}
-      default -> playOutage();
+    switch (aim) {
+      case NODE_DIES_IN_COMMIT -> shortFaults().kill(awaitLargeCommit());
+      case REGION_DIES_IN_COMMIT -> playOutageInCommit();
+      case LOST_WRITES -> playLostWrites();
+      case LONG_ABSENCE -> {
+        shortFaults().killForLong(Draws.oneOf(servers.nodes(regions.get(0))));
+        playJoin();
+      }
+      default -> playAnyChangeOfRegions();
     }
     playShortFaults(1 + Draws.below(3), regions);
     traffic.forEach(Traffic::stop);
@@ -161,7 +168,7 @@ final class Simulation {
   }
 
   private void playShortFaults(int count, List<Region> among) {
-    ShortFaults faults = new ShortFaults(servers, commands, story);
+    ShortFaults faults = shortFaults();
     for (int i = 0; i < count; i++) {
       Draws.pause(Duration.ofSeconds(5));
       if (among.equals(regions) && Draws.oneIn(2)) {
@@ -169,6 +176,32 @@ final class Simulation {
       } else {
         faults.play(among);
       }
+    }
+  }
+
+  private ShortFaults shortFaults() {
+    return new ShortFaults(servers, commands, story);
+  }
+
+  /** Returns a node that has just begun to apply patches, or after a minute any node. */
+  private Machine awaitLargeCommit() {
+    awaitHealth();
+    Machine any = Draws.oneOf(servers.nodes(Draws.oneOf(regions)));
+    Machine node =
+        RareState.PATCH
+            .next()
+            .thenApply(process -> ((Program) process).machine())
+            .completeOnTimeout(any, 1, TimeUnit.MINUTES)
+            .join();
+    Draws.pause(shape.distance());
+    return node;
+  }
+
+  private void playAnyChangeOfRegions() {
+    switch (Draws.below(8)) {
+      case 0 -> playJoin();
+      case 1, 2 -> {}
+      default -> playOutage();
     }
   }
 
@@ -186,7 +219,7 @@ final class Simulation {
   private void playOutage() {
     awaitHealth();
     Draws.pause(Duration.ofSeconds(5));
-    Outage outage = new Outage(servers, commands, story, failovers);
+    Outage outage = outageOf(Draws.oneOf(regions));
     if (Draws.oneIn(8)) {
       outage.remove();
       regions = outage.healthy();
@@ -201,15 +234,36 @@ final class Simulation {
         return;
       }
     }
+    playFailover(outage, /* returns= */ !Draws.oneIn(4));
+  }
+
+  private void playOutageInCommit() {
+    Outage outage = outageOf(new Region(awaitLargeCommit().region()));
+    outage.beginWithPowerLoss();
+    playFailover(outage, /* returns= */ !Draws.oneIn(4));
+  }
+
+  private void playLostWrites() {
+    awaitHealth();
+    Outage outage = outageOf(Draws.oneOf(regions));
+    outage.beginWithIsolatedWrites();
+    playFailover(outage, /* returns= */ true);
+  }
+
+  private Outage outageOf(Region victim) {
+    return new Outage(victim, servers, commands, story, failovers);
+  }
+
+  private void playFailover(Outage outage, boolean returns) {
     outage.failOver(shape.hasAutomaticFailover());
     promises.checkAll(outage.healthy());
     outage.checkStatus();
     playShortFaults(Draws.below(3), outage.healthy());
-    if (Draws.oneIn(4)) {
+    if (returns) {
+      outage.failBack();
+    } else {
       outage.forget();
       regions = outage.healthy();
-    } else {
-      outage.failBack();
     }
   }
 

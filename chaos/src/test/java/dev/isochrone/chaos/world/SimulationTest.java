@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
   private static final int SEEDS = Integer.getInteger("world.seeds", 4);
 
-  /** So many seeds reach the rarest state several times. */
-  private static final int SEEDS_FOR_ALL_STATES = 500;
+  /** Among so many seeds, several have an {@link Aim} that leads to each rare state. */
+  private static final int SEEDS_FOR_ALL_STATES = 60;
 
   private static final List<SeedsRun.Result> RESULTS = new ArrayList<>();
 

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.world.cluster;
 
+import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.machine.Machine;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
@@ -15,13 +16,16 @@ public final class Outage {
   private final Servers servers;
   private final Commands commands;
   private final Story story;
-  private final Region victim = Draws.oneOf(Shape.REGIONS);
-  private final List<Region> healthy =
-      Shape.REGIONS.stream().filter(region -> !region.equals(victim)).toList();
-  private final Region office = Draws.oneOf(healthy);
+  private final Region victim;
+  private final List<Region> healthy;
+  private final Region office;
   private final List<Runnable> cuts = new ArrayList<>();
 
-  public Outage(Servers servers, Commands commands, Story story, Failovers failovers) {
+  public Outage(
+      Region victim, Servers servers, Commands commands, Story story, Failovers failovers) {
+    this.victim = victim;
+    this.healthy = Shape.REGIONS.stream().filter(region -> !region.equals(victim)).toList();
+    this.office = Draws.oneOf(healthy);
     this.failovers = failovers;
     this.servers = servers;
     this.commands = commands;
@@ -44,12 +48,26 @@ public final class Outage {
     switch (Draws.below(3)) {
       case 0 -> stop("kill ", Machine::kill);
       case 1 -> stop("cut the power of ", Machine::cutPower);
-      default -> {
-        story.step("isolate " + victim);
-        cuts.add(servers.network().cut(servers.of(victim), servers.all(healthy)));
-        cuts.add(servers.network().cut(servers.all(healthy), servers.of(victim)));
-      }
+      default -> isolate();
     }
+  }
+
+  public void beginWithPowerLoss() {
+    failovers.onTrouble();
+    stop("cut the power of ", Machine::cutPower);
+  }
+
+  /** The region is cut off, and its clients go on writing for some seconds. */
+  public void beginWithIsolatedWrites() {
+    failovers.onTrouble();
+    isolate();
+    Scheduler.current().sleep(Duration.ofSeconds(5));
+  }
+
+  private void isolate() {
+    story.step("isolate " + victim);
+    cuts.add(servers.network().cut(servers.of(victim), servers.all(healthy)));
+    cuts.add(servers.network().cut(servers.all(healthy), servers.of(victim)));
   }
 
   private void stop(String how, Consumer<Machine> end) {

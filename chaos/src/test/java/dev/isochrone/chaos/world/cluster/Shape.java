@@ -30,6 +30,9 @@ public record Shape(
   public static final List<Region> REGIONS =
       List.of(new Region("ap-south"), new Region("eu-west"), new Region("us-east"));
 
+  private static final int SHORT_LOG_ENTRIES = 50;
+  private static final int LARGE_ROWS_MIN = 10;
+
   /**
    * Draws a shape.
    *
@@ -47,10 +50,36 @@ public record Shape(
         Duration.ofMillis(random.nextInt(2, 60)),
         random.nextBoolean(),
         Duration.ofSeconds(random.nextBoolean() ? 2 : 30),
-        random.nextBoolean() ? 50 : GroupConfig.DEFAULT.keptEntriesMax(),
+        random.nextBoolean() ? SHORT_LOG_ENTRIES : GroupConfig.DEFAULT.keptEntriesMax(),
         random.nextInt(3) == 0
-            ? random.nextInt(10, 40)
+            ? random.nextInt(LARGE_ROWS_MIN, 40)
             : TransactionLimits.ROWS_BEFORE_CLOSING_MAX);
+  }
+
+  /** This shape, but nearly every transaction with several rows is large. */
+  public Shape withLargeTransactions() {
+    return new Shape(
+        nodes,
+        partitions,
+        distance,
+        hasAutomaticFailover,
+        flushInterval,
+        keptEntriesMax,
+        LARGE_ROWS_MIN);
+  }
+
+  /** This shape, but with three nodes in the first region, and logs that are purged early. */
+  public Shape withShortLogs() {
+    SortedMap<Region, Integer> wide = new TreeMap<>(nodes);
+    wide.put(REGIONS.get(0), 3);
+    return new Shape(
+        wide,
+        partitions,
+        distance,
+        hasAutomaticFailover,
+        Duration.ofSeconds(2),
+        SHORT_LOG_ENTRIES,
+        transactionRowsMax);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
  */
 public final class ShortFaults {
   private static final int LENGTH_MILLIS_MAX = 5_000;
+  private static final Duration LONG_ABSENCE = Duration.ofSeconds(30);
 
   private final Scheduler scheduler = Scheduler.current();
   private final RandomGenerator random = scheduler.random();
@@ -35,7 +36,7 @@ public final class ShortFaults {
     Region other = Draws.oneOf(regions.stream().filter(each -> !each.equals(region)).toList());
     List<Runnable> faults =
         List.of(
-            () -> during("kill " + server, server::kill, () -> servers.start(server)),
+            () -> kill(server),
             () -> cutPower(server.toString(), List.of(server)),
             () -> cutPower(region.name(), servers.of(region)),
             () -> during("pause " + server, server.program()::pause, server.program()::resume),
@@ -51,6 +52,15 @@ public final class ShortFaults {
             () -> operate(region, "partition split " + region + " " + Draws.below(3)),
             () -> operate(region, "partition merge " + region + " " + Draws.below(5)));
     Draws.oneOf(faults).run();
+  }
+
+  public void kill(Machine server) {
+    during("kill " + server, server::kill, () -> servers.start(server));
+  }
+
+  /** Kills a node for so long that a short log no longer has the entries that it needs. */
+  public void killForLong(Machine node) {
+    during("kill " + node, LONG_ABSENCE, node::kill, () -> servers.start(node));
   }
 
   private void cutPower(String name, List<Machine> machines) {
@@ -85,7 +95,10 @@ public final class ShortFaults {
   }
 
   private void during(String fault, Runnable begin, Runnable end) {
-    Duration length = Duration.ofMillis(random.nextInt(LENGTH_MILLIS_MAX));
+    during(fault, Duration.ofMillis(random.nextInt(LENGTH_MILLIS_MAX)), begin, end);
+  }
+
+  private void during(String fault, Duration length, Runnable begin, Runnable end) {
     story.step(fault + " for " + length.toMillis() + " ms");
     begin.run();
     scheduler.sleep(length);

@@ -1,10 +1,13 @@
 package dev.isochrone.chaos.world.jvm;
 
 import dev.isochrone.chaos.world.kernel.SimulatedProcess;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +39,8 @@ public enum RareState {
   LOST_REPLAYED("a lost transaction is replayed", "sql/ddl/RowReplay.run");
 
   private static final Set<RareState> REACHED = EnumSet.noneOf(RareState.class);
+  private static final Map<RareState, CompletableFuture<SimulatedProcess>> AWAITED =
+      new EnumMap<>(RareState.class);
 
   private final String description;
   private final String method;
@@ -56,13 +61,21 @@ public enum RareState {
   public static void reach(String state) {
     if (SimulatedProcess.current().isAlive()) {
       REACHED.add(valueOf(state));
+      Optional.ofNullable(AWAITED.remove(valueOf(state)))
+          .ifPresent(next -> next.complete(SimulatedProcess.current()));
     }
   }
 
-  /** Returns the states that were reached since the last call. */
+  /** Completes with the next process that reaches this state, so that a fault can hit it there. */
+  public CompletableFuture<SimulatedProcess> next() {
+    return AWAITED.computeIfAbsent(this, any -> new CompletableFuture<>());
+  }
+
+  /** Ends a seed, and returns the states that it has reached. */
   public static List<RareState> takeReached() {
     List<RareState> reached = List.copyOf(REACHED);
     REACHED.clear();
+    AWAITED.clear();
     return reached;
   }
 
