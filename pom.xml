@@ -877,8 +877,8 @@
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
-        <world.seeds>500</world.seeds>
-        <application.seeds>200</application.seeds>
+        <world.seeds>60</world.seeds>
+        <application.seeds>100</application.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>

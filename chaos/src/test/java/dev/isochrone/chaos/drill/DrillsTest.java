@@ -31,9 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the most productive drills on one cluster of three regions. {@code isochrone chaos run
- * --all} runs all of them, and also checks how long clients wait. That depends on the machine, so
- * here the waits are only figures in the reports.
+ * Runs what {@code isochrone chaos run --all} does not, on one cluster of three regions. How long
+ * clients wait depends on the machine, so here the waits are only figures in the reports.
  */
 @Tag("full")
 @Tag("processes")
@@ -100,22 +99,6 @@ class DrillsTest {
                   .extracting(write -> write.client().region())
                   .contains("ap-south", "eu-west", "us-east"));
     }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk"})
-  void drill_passes(String name) throws Exception {
-    Drill drill = DrillCatalogue.find(name).orElseThrow();
-    assertPasses(
-        new Drill(
-            name,
-            drill.about(),
-            drill.workloads(),
-            drill.calibration(),
-            /* rounds= */ 1,
-            drill.faults(),
-            drill.limits()),
-        RunEvents.NONE);
   }
 
   /** Seeds of random drills that once found a bug. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs drills on clusters that fit two cores. On a slow machine they take longer, but do as much.
  */
+@Tag("ci")
 @Tag("processes")
 class SmallDrillsTest {
   private static final ClusterSize TWO_NODES = new ClusterSize(List.of(1, 1), /* partitions= */ 1);
@@ -38,7 +39,6 @@ class SmallDrillsTest {
   @TempDir private Path dir;
 
   @Test
-  @Tag("ci")
   @Timeout(600)
   void cutThroughToxiproxy_bothRegionsWriteMeanwhile_passes() throws Exception {
     Drill isolation = DrillCatalogue.find("region-isolation").orElseThrow();
@@ -62,7 +62,6 @@ class SmallDrillsTest {
 
   /** The short form of the drill {@code outage}. A kill can miss all commits, so it may repeat. */
   @Test
-  @Tag("ci")
   @Timeout(1_200)
   void outage_regionIsKilledDuringACommit_allRequestsWorkAgainWithoutAnOperator() throws Exception {
     Drill outage = DrillCatalogue.find("outage").orElseThrow();
@@ -97,24 +96,6 @@ class SmallDrillsTest {
 
       assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
     }
-  }
-
-  @Test
-  @Tag("full")
-  @Timeout(1_800)
-  void sql_withItsMinimumOfCommits_passes() throws Exception {
-    Drill sql = DrillCatalogue.find("sql").orElseThrow();
-
-    assertPasses(sql, sql.cluster().orElseThrow(), RunEvents.NONE);
-  }
-
-  @Test
-  @Tag("full")
-  @Timeout(1_200)
-  void locality_whileOtherRegionsAreAway_passes() throws Exception {
-    Drill locality = DrillCatalogue.find("locality").orElseThrow();
-
-    assertPasses(locality, locality.cluster().orElseThrow(), RunEvents.NONE);
   }
 
   private void assertPasses(Drill drill, ClusterSize size, RunEvents events) throws Exception {

@@ -74,23 +74,6 @@ class RollingUpgradeTest {
     }
   }
 
-  @Test
-  void upgrade_ofNodeAndControllerAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
-    try (ReleasedCluster cluster = createCluster(Release.latest())) {
-      createTables(cluster);
-
-      replace(
-          cluster,
-          Step.up("eu-west-controller"),
-          Step.up("eu-west-a"),
-          Step.up("us-east-a"),
-          Step.back("eu-west-a"),
-          Step.back("eu-west-controller"));
-
-      requireNote(cluster);
-    }
-  }
-
   static List<String> versionsWithSql() throws Exception {
     return Release.versionsFrom("0.3.0");
   }

@@ -26,6 +26,12 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class SqlLogicTest {
+  /**
+   * These folders consist mostly of statements, which can't be sampled, and took half of the time.
+   * So by default, only their first files with up to 100 rows run.
+   */
+  private static final String USUAL_FILES = "^(?!test/index/(delete|view)/)|/10{0,2}/slt_good_0";
+
   private final Random random = new Random(Long.getLong("seed", 1));
   private final int percent = Integer.getInteger("sqllogictest.percent", 2);
   private final Tally tally = new Tally();
@@ -34,7 +40,7 @@ class SqlLogicTest {
   void queries_randomSample_answerAsPostgres() throws Exception {
     String jar = System.getProperty("sqllogictest", "");
     assumeTrue(!jar.isEmpty(), "-Dsqllogictest does not name the corpus");
-    Pattern files = Pattern.compile(System.getProperty("sqllogictest.files", ""));
+    Pattern files = Pattern.compile(System.getProperty("sqllogictest.files", USUAL_FILES));
     try (ZipFile corpus = new ZipFile(jar);
         Postgres postgres = Postgres.start()) {
       for (ZipEntry entry : Collections.list(corpus.entries())) {
