@@ -86,7 +86,6 @@ class SlowReplicaTest {
     try (InProcessCluster cluster =
         ClusterBuilder.in(dir)
             .region(EU, 3)
-            .tables(table)
             .overrides((node, directory) -> behindProxy(directory, node, front))
             .start((node, failure) -> {})) {
       Toxiproxy toxiproxy = Toxiproxy.at("127.0.0.1", front + 4);
@@ -95,6 +94,7 @@ class SlowReplicaTest {
       toxiproxy.create("c", "127.0.0.1:" + front, nodes.get(2).toString());
       ClientConfig client =
           ClientConfig.forEndpoints(nodes.get(0).toString()).withTimeout(DEADLINE);
+      create(table, client); // Only now can a client reach all nodes.
       Map<String, Balancing> balancings = new LinkedHashMap<>();
       Arrays.stream(Balancing.Policy.values())
           .forEach(policy -> balancings.put(policy.name(), Balancing.DEFAULT.with(policy)));
@@ -121,6 +121,14 @@ class SlowReplicaTest {
     } finally {
       proxies.destroy();
       Files.write(Pages.repository().resolve("chaos/target/slow-replica.txt"), figures);
+    }
+  }
+
+  private static void create(TableSpec table, ClientConfig config) throws Exception {
+    try (IsochroneClient client = IsochroneClient.connect(config)) {
+      var _ = client.schema().createTable(table);
+      assertThat(client.schema().awaitPropagation(known -> known.table(table.name()).isPresent()))
+          .isEmpty();
     }
   }
 
