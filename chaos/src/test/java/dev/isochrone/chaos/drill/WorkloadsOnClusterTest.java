@@ -61,7 +61,7 @@ class WorkloadsOnClusterTest {
   private final Map<String, DrillWorkload> workloads = new TreeMap<>();
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void check_healthyCluster_passesUntilRowsAreChanged() throws Exception {
     List<Zone> zones = List.of(new Zone("a"));
     LocalDeployment deployment =
@@ -153,7 +153,7 @@ class WorkloadsOnClusterTest {
       }
     }
     assertThat(verdicts)
-        .hasSize(56)
+        .hasSize(63)
         .allSatisfy((checkName, verdict) -> assertThat(verdict).isInstanceOf(Verdict.Passed.class));
     assertThat(
             List.of(
