@@ -15,18 +15,20 @@ import java.util.TreeMap;
 /**
  * Merges versions of a multi-master row according to the table's conflict policy.
  *
- * <p>Each version has a <b>causal context</b>: for each origin, the latest time that its writer had
- * seen of the row. A version <b>covers</b> the versions up to these times. A <b>blind write</b> is
- * a write without a context.
+ * <p>A version's <b>stamp</b> is the time of its write and its <b>origin</b>, the incarnation of
+ * the region that wrote it. Each version also has a <b>causal context</b>: for each origin, the
+ * time of the latest version of the row that the writer had seen. A version <b>covers</b> the
+ * versions up to these times. In a <b>blind write</b>, the writer sends no context.
  *
  * <p>Under {@link ConflictPolicy#VECTOR} and {@link ConflictPolicy#MERGE} the row consists of all
- * versions that no other version covers. Under {@link ConflictPolicy#LWW} it is the version with
- * the greatest stamp. Both depend only on the set of versions, so {@link #mergeRemote} is
- * commutative, associative and idempotent.
+ * versions that no other version covers. If there are several, they are <b>siblings</b>. Under
+ * {@link ConflictPolicy#LWW} the row is the version with the greatest stamp. In both cases the row
+ * depends only on the set of versions, so {@link #mergeRemote} is commutative, associative and
+ * idempotent.
  *
  * <p>This relies on an invariant that {@link SiblingSet} enforces: a version's stamp is greater
  * than every stamp in its context. Therefore two versions never replace each other, and a version
- * never loses to one that its writer had seen.
+ * never loses to a version that its writer had seen.
  */
 public final class VersionMerger {
   private VersionMerger() {}
@@ -82,8 +84,8 @@ public final class VersionMerger {
   }
 
   /**
-   * The context that the writer sent. A blind write covers the stored row and everything that row
-   * covers.
+   * Returns the context that the writer sent. A blind write gets a context that covers the stored
+   * version and everything that version covers.
    */
   private static CausalContext contextFor(NewVersion newVersion, Optional<SiblingSet> stored) {
     return newVersion
@@ -99,6 +101,7 @@ public final class VersionMerger {
     }
     SiblingSet row = SiblingSet.of(List.copyOf(all.tailMap(all.lastKey()).values()));
     CausalContext causalContext = row.newest().context();
+    // Last writer wins. A losing version is displaced if the winner's writer had not seen it.
     List<RowVersion> displaced = new ArrayList<>();
     all.headMap(all.lastKey())
         .forEach((stamp, version) -> {
@@ -116,10 +119,13 @@ public final class VersionMerger {
   }
 
   /**
-   * Refuses a local write if the siblings that this region has written exceed its share of the
-   * row's record, or if all siblings together don't fit the record. The writer must then read the
-   * row, and replace its siblings. That can't help if the new version is this region's only one and
-   * is too large by itself, so that case is {@code TooLarge}.
+   * Refuses a local write that makes the row too large. All siblings of a row are stored in one
+   * record, and {@code limits} is each region's share of that record, in versions and in bytes.
+   *
+   * <p>The result is {@code TOO_MANY} if the siblings that this region has written exceed its
+   * share, or if all siblings together don't fit the record. The writer must then read the row, and
+   * replace its siblings. That can't help if the new version is this region's only one and exceeds
+   * the share by itself, so that case is {@code TooLarge}.
    */
   private static LocalWriteResult checkLimits(
       MergedRow merged, RowVersion newVersion, SiblingLimits limits) {

@@ -38,14 +38,20 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts Ratis' state machine callbacks to {@link ReplicatedStateMachine}. It contains no state of
- * the database. It also purges the log, and tracks the install of a state (Raft's snapshot) for the
- * <b>guards</b>, our classes that intercept Ratis' messages to work around its faults.
+ * Adapts Ratis' state machine callbacks to {@link ReplicatedStateMachine}. It stores no data of the
+ * database. It also purges the log, and tracks installs for the <b>guards</b>, our classes that
+ * intercept Ratis' messages to work around its faults.
  *
- * <p>An install takes these steps. The leader names the first entry of its log, and Ratis calls
- * {@code notifyInstallSnapshotFromLeader}, which fetches and installs a state. Ratis notices the
- * result only when the request is repeated. It then calls {@code pause} and {@code reinitialize},
- * and continues after the installed position.
+ * <p>An <b>install</b> replaces this member's state by a copy of the leader's state (Raft's
+ * snapshot). It takes these steps:
+ *
+ * <ol>
+ *   <li>The leader lacks the entries that this member needs next, and sends an install request. The
+ *       request names the first entry that the leader's log still has.
+ *   <li>Ratis calls {@code notifyInstallSnapshotFromLeader}, which fetches and installs the state.
+ *   <li>Ratis notices the result only when the request is repeated. It then calls {@code pause} and
+ *       {@code reinitialize}, and continues after the installed position.
+ * </ol>
  *
  * <p>Ratis calls from its updater thread (apply, readiness), under its server lock (append, loss of
  * leadership) and from its RPC threads (install). All calls to the state machine that must not
@@ -53,8 +59,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   /**
-   * How many entries are applied between two attempts to purge the log. Entries can have megabytes,
-   * and a start reads the complete log.
+   * How many entries are applied between two attempts to purge the log. The number is small to keep
+   * the log short: an entry can have megabytes, and a member reads its complete log when it starts.
    */
   static final int PURGE_EVERY = 64;
 
@@ -93,14 +99,14 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private volatile long configurationTerm;
 
   /**
-   * The entry that the leader's request has named, from the start of an install until it fails or
-   * Ratis continues with the state. Otherwise null.
+   * The entry that the leader's install request has named. It is set from the start of the install
+   * until the install fails or Ratis calls {@code pause}. Otherwise null.
    */
   private volatile @Nullable TermIndex runningInstall;
 
   /**
-   * The entry that the leader's request has named, from the moment at which the state is installed
-   * until Ratis continues with that state. Otherwise null.
+   * The same entry as {@code runningInstall}, but set only for the last part of an install: the
+   * state is installed, and Ratis has not called {@code pause} yet. Otherwise null.
    */
   private volatile @Nullable TermIndex unfinishedInstall;
 
@@ -118,8 +124,9 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * Says whether the member has left the group and still lacks the entries that it deleted. It then
-   * starts without the members that its log names. Call it before the start.
+   * Sets whether this member is rejoining: it has left the group and deleted its log, and has not
+   * received the deleted entries again. Ratis then starts it with an empty list of members, because
+   * the log may so far show only its former membership. Call this method before the start.
    */
   void setRejoining(boolean newValue) {
     isRejoining = newValue;
@@ -228,14 +235,15 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * The last applied or durable entry, if a leader of {@code leaderTerm} must have it too, because
-   * it was committed in an earlier term. {@link DivergenceGuard} compares it with that leader's
-   * log. The durable entry can be the later one if several state machines share the log.
+   * Returns an entry that the leader of {@code leaderTerm} must have, because it was committed in
+   * an earlier term. {@link DivergenceGuard} compares the entry with that leader's log. The entry
+   * is the later of this member's last applied entry and its last durable entry. The durable entry
+   * can be the later one if several state machines share the log.
    *
-   * <p>Empty if that leader was deposed, which shows as a later term of this member. Also empty if
-   * an entry of that leader's term or a later one was applied, or if the group has not started. It
-   * never waits for the start, because the start needs the lock of {@link GroupGate}, which the
-   * caller holds.
+   * <p>The result is empty if that entry is not from an earlier term, or if the group has not
+   * started. It is also empty if this member's term is above {@code leaderTerm}, which shows that
+   * the leader was deposed. This method never waits for the start, because the start needs the lock
+   * of {@link GroupGate}, which the caller holds.
    */
   Optional<LogPosition> appliedBefore(long leaderTerm) {
     TermIndex last = getLastAppliedTermIndex();
@@ -362,9 +370,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   // Install
 
   /**
-   * Installs a state from the leader. Fails if none is available now: Ratis then forgets the
-   * request, and the same or the next leader can begin again. With an empty result, Ratis would
-   * wait for this leader to ask again, and reject the entries of all others indefinitely.
+   * Installs a state from the leader. The future fails if no state is available now. Ratis then
+   * forgets the request, and the same or the next leader can begin again. If the future completed
+   * with an empty result instead, Ratis would wait for this leader to ask again, and reject the
+   * entries of all other leaders indefinitely.
    */
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
@@ -391,9 +400,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * Prepares the install of a state. It truncates a log that contradicts the state, whose entries
-   * would otherwise count as committed. It also waits for a list of members that is as recent as
-   * the state.
+   * Prepares the install of a state. It truncates log entries that contradict the state, because
+   * they would otherwise count as committed. A state does not name the group's members, so this
+   * method also waits until a leader has announced a list of members that includes every change of
+   * members up to the state's position. Throws if no such list arrives in time.
    */
   private void prepareFor(StateSource source) throws IOException {
     RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
@@ -432,9 +442,9 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   /**
-   * Non-null while a state is installed, but Ratis has not noticed that: the entry that the
-   * leader's request has named. {@link InstallGuard} then repeats that request, because its leader
-   * may have died.
+   * The entry that the leader's install request has named, if the state is installed and Ratis has
+   * not noticed that yet. Otherwise null. {@link InstallGuard} uses the entry to repeat the
+   * request, because the leader that sent it may have died.
    */
   @Nullable TermIndex unfinishedInstall() {
     return unfinishedInstall;

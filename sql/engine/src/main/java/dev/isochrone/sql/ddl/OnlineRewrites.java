@@ -50,22 +50,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the localities of tables while others write them. The statement must be its own
- * transaction. Each rewritten table gets a hidden <b>replacement</b>, which the commit swaps in.
+ * Changes the localities of tables while other transactions write them. The statement must be its
+ * own transaction. Each rewritten table gets a hidden <b>replacement</b>, which the commit swaps
+ * in. The statement writes the rows of a replacement to its workspace first, and then
+ * <b>uploads</b> them: it sends them to the replacement's partitions.
  *
  * <ol>
- *   <li>It edits the definitions, and locks the tables only against other DDL.
- *   <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
- *       these tables wait, and a failover ends the statement.
+ *   <li>The statement edits the definitions, and locks the tables only against other DDL.
+ *   <li>It creates the replacements. From now on, erasures and moves of homes in these tables wait,
+ *       large transactions that write them fail, and a failover ends the statement.
  *   <li>It copies the rows as of one moment, and uploads them.
- *   <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It
- *       removes all their copies, and only then copies them as of that moment. So after each round
- *       the replacements equal one snapshot, and two rows can swap a unique value.
- *   <li>When a round has few rows, it locks and closes the tables, and runs a last round.
+ *   <li>It catches up in <b>rounds</b>. A round reads from the tables' feeds which rows have
+ *       changed up to a later moment. The round removes all these rows from a replacement, and only
+ *       then copies them again as of that moment. So after each round the replacements equal one
+ *       snapshot, and two rows that have swapped a unique value cause no false duplicate.
+ *   <li>When a round has few rows, the statement locks the tables exclusively and <b>closes</b>
+ *       them, so that they refuse the writes of all other transactions. Then it runs a last round.
  * </ol>
  *
- * <p>A fence follows each upload, so a block of rows that arrives late can't overwrite those of a
- * later round.
+ * <p>A <b>fence</b> follows each upload. It waits until the regions have the uploaded rows, and
+ * makes the partitions refuse writes that were routed before the fence. So a delayed request of one
+ * upload can't overwrite the rows of a later round.
  */
 final class OnlineRewrites {
   private static final int ROUNDS_MAX = 20;
@@ -136,8 +141,9 @@ final class OnlineRewrites {
   }
 
   /**
-   * The fewest rows for which an online rewrite pays. Copying fewer takes no longer than the last
-   * round. It is a method so that the simulator can replace it.
+   * The fewest rows for which an online rewrite is worthwhile. Copying fewer rows with the tables
+   * closed takes no longer than the last round would. It is a method so that the simulator can
+   * replace it.
    */
   private static int rowsMin() {
     return 10_000;
@@ -150,8 +156,8 @@ final class OnlineRewrites {
    *   <li>The format level has {@code STORED_LOCKS}.
    *   <li>The statement is alone in a transaction at {@code READ COMMITTED}, and does not run
    *       inside another statement, as in a function.
-   *   <li>The transaction has written no rows, and does not need a staged commit yet for DDL,
-   *       closed tables or stored locks.
+   *   <li>The transaction has written no rows. It also has no stored locks, no closed tables, and
+   *       no earlier DDL on objects that are not temporary.
    *   <li>This node can follow the changes of the table's parents and of its family.
    *   <li>The family has at least {@code rowsMin} rows.
    * </ul>
@@ -209,11 +215,11 @@ final class OnlineRewrites {
   }
 
   /**
-   * Copies the rows, and runs the rounds. {@code beginUploads} creates the replacements, {@code
+   * Runs steps 2 to 5 of the class comment. {@code beginUploads} creates the replacements, {@code
    * uploadAhead} uploads what was written to them since its last call, and {@code closeAll} closes
-   * the tables to writers. Each of the three ends with a fence, and returns a moment after it. The
-   * next round catches up to that moment. The moment of {@code closeAll} is after all writes to the
-   * tables, so the last round misses none.
+   * the tables. Each of the three runs a fence, and returns the moment as of which the rows are
+   * copied next. The moment of {@code closeAll} is after all writes to the tables, so the last
+   * round misses none.
    */
   private void finish() {
     copiedAt = workspace.beginUploads();
@@ -227,8 +233,9 @@ final class OnlineRewrites {
                 "Try again with less load, or block the tables by running it between BEGIN and COMMIT.");
       }
     }
-    // New writers can pass while this waits for the locks. So a further round runs every few
-    // seconds meanwhile, which keeps the last round small.
+    // The lock requests leave the queue after short waits, so other transactions go on writing
+    // until the locks are granted. A further round runs every few seconds meanwhile, which keeps
+    // the last round small.
     context
         .locks()
         .lockAllGently(
@@ -238,8 +245,10 @@ final class OnlineRewrites {
   }
 
   /**
-   * Returns the further tables to close for the last round. Parents that give homes must not move
-   * after that round. The sequences are closed with them, which saves a fence for each.
+   * Returns the further tables to close for the last round. These are the parent tables from which
+   * the rewritten rows take their homes, because their rows must not move to other homes after that
+   * round. The sequences of the rewritten tables are closed in the same step, which saves a fence
+   * for each sequence.
    */
   private List<TableSpec> parentsAndSequences() {
     List<TableSpec> tables = new ArrayList<>();
@@ -283,17 +292,19 @@ final class OnlineRewrites {
   }
 
   /**
-   * The keys of the rows that have changed, or whose parents may have got other homes. The {@code
-   * placingKey} is the foreign key to the parents from which the rewritten rows take their homes.
-   * If such a parent moves, the copies of its children must move too, although the children
-   * themselves are unchanged.
+   * Returns the keys of the rows to copy again: the rows that have changed between {@code copiedAt}
+   * and {@code moment}, and the rows whose parents may have moved to another home in that time. If
+   * a parent moves, the copies of its children must move too, although the children themselves are
+   * unchanged. The {@code placingKey} is the foreign key to these parents.
    */
   private PrivateRows findChanged(RowRewriter rewriter, HlcTimestamp moment, SqlTransaction later) {
     Context past =
         StoredContext.in(later, new StoredContext(context, stored, context.searchPath()));
     TableReader reader = new TableReader(later, past);
     Table table = rewriter.before();
-    // The copy of a global table comes from one of its homes.
+    // A global table stores each row under every home, and the statement copies the rows from only
+    // one of these homes. So map each key to that home, or a changed row would be copied several
+    // times.
     UnaryOperator<Key> asCopied =
         table.isGlobal()
             ? key -> HomeKeys.withHome(key, reader.homesOf(table).all().get(0))
@@ -322,9 +333,11 @@ final class OnlineRewrites {
   }
 
   /**
-   * Returns the former versions of the parents that may have moved to another home: their
-   * referenced values have left one stored row, and appeared in another. Other deleted parents
-   * don't matter, because their children have changed themselves.
+   * Returns the former versions of the parent rows that may have moved to another home. The home is
+   * part of a row's stored key, so the feed shows a move as two changes: the values that the
+   * foreign key references leave one stored row, and appear in another. A parent that was merely
+   * deleted does not matter, because its children have changed too, and the feed of their own table
+   * names them.
    *
    * <p>To save memory, the values that have appeared are kept only as hashes. A collision merely
    * copies some children again. {@code ofParent} gives an empty list if a referenced value is null;
