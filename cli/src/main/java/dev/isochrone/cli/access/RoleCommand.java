@@ -38,7 +38,7 @@ public final class RoleCommand extends CommandGroup {
       name = "list",
       description = "Lists the cluster's own roles and their grants.",
       footer = "  isochrone role list")
-  static final class ListRoles extends HolderListCommand {
+  static final class ListRoles extends GranteeListCommand {
     @Override
     protected ExitCode run() throws Exception {
       return list("ROLE", "roles", PolicyListing::roles);

@@ -46,7 +46,7 @@ public final class UserCommand extends CommandGroup {
       name = "list",
       description = "Lists the users and their grants.",
       footer = "  isochrone user list")
-  static final class ListUsers extends HolderListCommand {
+  static final class ListUsers extends GranteeListCommand {
     @Override
     protected ExitCode run() throws Exception {
       return list("USER", "users", PolicyListing::users);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** A command that lists users or roles. */
-abstract class HolderListCommand extends ClientCommand {
+abstract class GranteeListCommand extends ClientCommand {
   /**
    * Prints users or roles with their grants.
    *
