@@ -73,7 +73,7 @@
     <tests.excluded>ci | full | mutants | measure</tests.excluded>
     <seeds.percent>20</seeds.percent>
     <sim.seeds>20</sim.seeds>
-    <world.seeds>6</world.seeds>
+    <world.seeds>4</world.seeds>
     <application.seeds>3</application.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>

@@ -24,6 +24,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Work that spills is whole or undone after a fault. Its rows are in EU, and its gateway in US. */
 @Tag("ci")
+@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeWorkFaultsTest {
   private static final String TABLES =

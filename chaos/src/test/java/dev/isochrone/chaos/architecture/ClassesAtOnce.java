@@ -12,6 +12,9 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
  *
  * <p>JUnit evaluates conditions before it reports a class as started, so the time in the reports
  * excludes the wait.
+ *
+ * <p>A class with the tag {@code background} does not count. It must do its work in processes with
+ * a low priority.
  */
 public final class ClassesAtOnce implements ExecutionCondition {
 
@@ -21,7 +24,9 @@ public final class ClassesAtOnce implements ExecutionCondition {
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    if (context.getTestMethod().isEmpty() && !context.getRequiredTestClass().isMemberClass()) {
+    if (context.getTestMethod().isEmpty()
+        && !context.getRequiredTestClass().isMemberClass()
+        && !context.getTags().contains("background")) {
       permits.acquireUninterruptibly();
       // JUnit closes the values of the store when the class has ended.
       context.getStore(Namespace.GLOBAL).put(this, (AutoCloseable) permits::release);

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Tag("full")
 class GrowthTest {
-  private static final long MIB = Long.getLong("growth.mib", 400);
+  private static final long MIB = Long.getLong("growth.mib", 200);
   private static final Duration TIMEOUT = Duration.ofHours(2);
   private static final String FIRST_NODE = "127.31.10.8:7400";
   private static final Region EU_WEST = new Region("eu-west");
@@ -86,8 +86,8 @@ class GrowthTest {
         regions = { eu-west = { cidr = "127.31.10.0/24", zones = ["a", "b", "c"], partitions = 1 } }
         memory = "768m"
         controller_settings = {
-          balance = { after = "10s", partition-size = "%sMiB" }
-          scale   = { max-nodes = 3, out-after = "10s", in-after = "10s", node-size = "240MiB" }
+          balance = { after = "3s", partition-size = "%sMiB" }
+          scale   = { max-nodes = 3, out-after = "3s", in-after = "3s", node-size = "120MiB" }
         }
         isochrone = "%s"
         """

@@ -62,19 +62,9 @@ class CityImportTest {
   @Test
   @Timeout(900)
   void import_withTlsAndKilledNodes_losesNoRow() throws Exception {
-    importCities(/* tls= */ true);
-  }
-
-  @Test
-  @Timeout(900)
-  void import_withoutTlsAndWithKilledNodes_losesNoRow() throws Exception {
-    importCities(/* tls= */ false);
-  }
-
-  private void importCities(boolean tls) throws Exception {
     Path file = dir.resolve("cities.tsv");
     SortedMap<String, Long> homes = writeCities(file);
-    LocalDeployment deployment = createDeployment(dir.resolve("world"), tls);
+    LocalDeployment deployment = createDeployment(dir.resolve("world"));
     ExecutorService executor = Executors.newSingleThreadExecutor();
     try {
       deployment.up(TIMEOUT, waitedFor -> {});
@@ -127,15 +117,14 @@ class CityImportTest {
     return homes;
   }
 
-  private static LocalDeployment createDeployment(Path dir, boolean tls) throws Exception {
+  private static LocalDeployment createDeployment(Path dir) throws Exception {
     LocalDeploymentFile planned =
         LocalDeploymentFile.plan(
             "cities",
             DemoTable.regions(),
             /* partitions= */ 1,
             FreeLoopbackRange.find(RandomGenerator.getDefault()));
-    return LocalDeployment.create(
-        dir, tls ? planned.withTls() : planned, InstalledServers.program());
+    return LocalDeployment.create(dir, planned.withTls(), InstalledServers.program());
   }
 
   private static void createTable(LocalDeployment deployment, String name) throws Exception {

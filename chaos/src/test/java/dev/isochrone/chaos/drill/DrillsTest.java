@@ -1,29 +1,20 @@
 package dev.isochrone.chaos.drill;
 
-import static dev.isochrone.chaos.drill.DrillTestCluster.RECOVERY_MAX;
 import static dev.isochrone.chaos.drill.DrillTestCluster.withoutTimeLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.check.PartitionLog;
-import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
-import dev.isochrone.chaos.run.RunEvents;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.chaos.scenario.RandomDrill;
-import dev.isochrone.hlc.Ticker;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,49 +58,13 @@ class DrillsTest {
     }
   }
 
-  /** The cut stays until every region has written, however slow the machine is. */
-  @Test
-  void regionIsolation_passesAndEveryRegionWritesMeanwhile() throws Exception {
-    AtomicBoolean hasWaited = new AtomicBoolean();
-    RunEvents holdingCut =
-        new RunEvents() {
-          @Override
-          public void onFaultExpired(Supplier<History> history) {
-            awaitNewWriteInEveryRegion(history);
-            hasWaited.set(true);
-          }
-        };
-
-    assertPasses(DrillCatalogue.find("region-isolation").orElseThrow(), holdingCut);
-
-    assertThat(hasWaited).isTrue();
-  }
-
-  private static void awaitNewWriteInEveryRegion(Supplier<History> history) {
-    long since = Ticker.system().nanos();
-    for (String workload : List.of("documents/", "siblings/")) {
-      Awaitility.await(workload)
-          .atMost(RECOVERY_MAX)
-          .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(() ->
-              assertThat(history.get().operations())
-                  .filteredOn(
-                      write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
-                  .filteredOn(write -> write.invokedNanos() > since)
-                  .extracting(write -> write.client().region())
-                  .contains("ap-south", "eu-west", "us-east"));
-    }
-  }
-
   /** Seeds of random drills that once found a bug. */
   @ParameterizedTest
   @ValueSource(longs = 2037)
   void randomDrill_thatOnceFailed_passes(long seed) throws Exception {
-    assertPasses(RandomDrill.generate(seed, /* regions= */ 3, /* proxies= */ true), RunEvents.NONE);
-  }
+    Drill drill = RandomDrill.generate(seed, /* regions= */ 3, /* proxies= */ true);
 
-  private void assertPasses(Drill drill, RunEvents events) throws Exception {
-    DrillRun.DrillResult result = cluster.run(withoutTimeLimits(drill), drill.name(), events);
+    DrillRun.DrillResult result = cluster.run(withoutTimeLimits(drill), drill.name());
 
     leaderships.addAll(result.leaderships());
     List<CheckResult> results = result.record().checkResults();

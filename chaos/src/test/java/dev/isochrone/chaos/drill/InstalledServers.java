@@ -22,17 +22,30 @@ public final class InstalledServers {
    * tests.
    */
   public static NodeCommandLine program() {
+    return program(target());
+  }
+
+  /** The same for the launcher's directory of another build. */
+  public static NodeCommandLine program(Path build) {
     return new NodeCommandLine(
         Main.class.getName(),
-        classPath(),
-        archive(),
-        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+        classPath(build),
+        archive(build),
+        List.of(
+            "-Xmx256m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=240m"),
         new NodeFile.Engine(/* cache= */ null, /* allowRamDisk= */ true, /* convert= */ null));
   }
 
   /** Returns the class data archive for {@link #classPath}, if the build has created it. */
   public static Optional<Path> archive() {
-    return Optional.of(target().resolve("isochrone.jsa")).filter(Files::isRegularFile);
+    return archive(target());
+  }
+
+  private static Optional<Path> archive(Path build) {
+    return Optional.of(build.resolve("isochrone.jsa")).filter(Files::isRegularFile);
   }
 
   private static Path target() {
@@ -45,7 +58,10 @@ public final class InstalledServers {
 
   /** Returns exactly the launcher's class path; otherwise the JVM would not use the archive. */
   public static String classPath() {
-    Path target = target();
+    return classPath(target());
+  }
+
+  private static String classPath(Path target) {
     try (Stream<Path> jars = Files.list(target)) {
       Path cliJar =
           jars.filter(jar -> jar.getFileName().toString().matches("isochrone-cli-.*\\.jar"))

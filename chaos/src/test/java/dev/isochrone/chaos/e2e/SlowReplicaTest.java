@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowReplicaTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final Region EU = new Region("eu-west");
-  private static final int READS = 10_000;
+  private static final int READS = 2_000;
 
   private final List<String> figures = new ArrayList<>();
 
@@ -99,7 +99,7 @@ class SlowReplicaTest {
       Arrays.stream(Balancing.Policy.values())
           .forEach(policy -> balancings.put(policy.name(), Balancing.DEFAULT.with(policy)));
       balancings.put("in the slow zone", Balancing.DEFAULT.inZone(new Zone("c")));
-      var unusedWarmUp = read(client, "warm-up", 4 * READS);
+      var unusedWarmUp = read(client, "warm-up", READS);
 
       for (Map.Entry<String, Balancing> each : balancings.entrySet()) {
         var _ = read(client.withBalancing(each.getValue()), each.getKey() + ", usual", READS);

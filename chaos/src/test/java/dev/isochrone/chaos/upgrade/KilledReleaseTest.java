@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,26 +34,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Tag("processes")
 @Timeout(900)
-@SuppressWarnings("NullAway.Init") // JUnit and createWithRelease set the fields.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // createWithRelease sets the fields.
 class KilledReleaseTest {
   private static final String NODE = "eu-west-a";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int ROWS = 500;
   private static final String UPDATE = "UPDATE items SET state = 'new'";
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path dir;
-
   private ReleasedCluster cluster;
 
-  @BeforeEach
-  void createWithRelease() throws Exception {
+  /** All tests begin with the disks that this method leaves. Their rows are in files. */
+  @BeforeAll
+  void createWithRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary)
+      throws Exception {
+    dir = temporary;
     cluster =
         ReleasedCluster.create(
             Release.build("0.4.0"), dir.resolve("cluster"), Map.of("eu-west", List.of("a")));
+    try (Sql sql = cluster.connectSql()) {
+      sql.run(
+          "CREATE TABLE items (id int PRIMARY KEY, state text, UNIQUE (state, id))",
+          "INSERT INTO items SELECT i, 'old' FROM generate_series(1, " + ROWS + ") i");
+    }
+    cluster.stopAndCopyDisks();
   }
 
-  @AfterEach
+  @BeforeEach
+  void revert() throws Exception {
+    cluster.revert();
+  }
+
+  @AfterAll
   void stop() throws Exception {
     if (cluster != null) {
       cluster.close();
@@ -65,8 +80,6 @@ class KilledReleaseTest {
   })
   void preparedTransaction_killed_followsItsPrimary(String breakpoint, String state)
       throws Exception {
-    createItems();
-
     killDuring(UPDATE, breakpoint);
 
     await()
@@ -84,8 +97,6 @@ class KilledReleaseTest {
     "GrpcCommit#seal, new" // The patches are applied, but not published.
   })
   void stagedCommit_killed_followsTheDirectory(String breakpoint, String state) throws Exception {
-    createItems();
-
     killDuring(
         "BEGIN; " + UPDATE + "; CREATE TABLE copies AS SELECT * FROM items; COMMIT", breakpoint);
 
@@ -109,7 +120,6 @@ class KilledReleaseTest {
         "SplitApplier#release" // The child serves, and the parent has yet to clean up.
       })
   void split_killed_completes(String breakpoint) throws Exception {
-    createItems();
     Debugger node = cluster.debug(NODE);
     try (Sql sql = cluster.connectSql()) {
       sql.run(UPDATE); // The old rows are in files, and the new ones in the log.
@@ -133,6 +143,7 @@ class KilledReleaseTest {
 
   @Test
   void load_killedWhileItsClientGoesOn_commitsTheRowsOfBothReleases() throws Exception {
+    cluster.startReleased();
     createLoadedItems();
     try (IsochroneClient client = connect();
         Load load = client.load("items")) {
@@ -150,8 +161,8 @@ class KilledReleaseTest {
   /** At the kill, the hidden table has all rows, and both tables are sealed. */
   @Test
   void load_killedWithItsClient_rollsBack() throws Exception {
-    createLoadedItems();
     Debugger controller = cluster.debug("eu-west-controller");
+    createLoadedItems();
 
     killDuringCommand(
         controller, "LoadDriver#commit", "import", "items", writeRows(1, ROWS, "new"), "--replace");
@@ -162,16 +173,11 @@ class KilledReleaseTest {
     verifyItems("old");
   }
 
-  private void createItems() throws Exception {
-    try (Sql sql = cluster.connectSql()) {
-      sql.run(
-          "CREATE TABLE items (id int PRIMARY KEY, state text, UNIQUE (state, id))",
-          "INSERT INTO items SELECT i, 'old' FROM generate_series(1, " + ROWS + ") i");
-    }
-  }
-
   /** A load can't replace a table that SQL has defined. */
   private void createLoadedItems() throws Exception {
+    try (Sql sql = cluster.connectSql()) {
+      sql.run("DROP TABLE items");
+    }
     String unused =
         cluster.releasedCommand(
             "table", "create", "items", "--key", "id:int64", "--pinned", "eu-west");

@@ -3,6 +3,8 @@ package dev.isochrone.chaos.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.chaos.drill.InstalledServers;
+import dev.isochrone.local.NodeCommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,11 @@ record Release(Path dir) {
   String jars() {
     Path jars = dir.resolve("cli").resolve("target");
     return jars + "/*:" + jars + "/lib/*";
+  }
+
+  /** The command line of the release's servers. */
+  NodeCommandLine program() {
+    return InstalledServers.program(dir.resolve("cli").resolve("target"));
   }
 
   /** Runs a command of the release, which must succeed, and returns its output. */

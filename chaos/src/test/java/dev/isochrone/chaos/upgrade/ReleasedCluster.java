@@ -9,7 +9,6 @@ import dev.isochrone.chaos.run.ConvergenceWait;
 import dev.isochrone.chaos.run.StopSignal;
 import dev.isochrone.cli.Main;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
@@ -36,7 +35,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -159,20 +157,37 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     awaitReady(server);
   }
 
-  /** Restarts a server of the release under a debugger. The clean stop writes its rows to files. */
+  /**
+   * Restarts a server of the release under a debugger. The clean stop writes its rows to files. All
+   * other stopped servers start with the release, too.
+   */
   Debugger debug(String server) throws Exception {
     int port = TestPorts.free();
     deployment.stop(List.of(server));
-    NodeCommandLine own = InstalledServers.program();
-    // Unlike withClassPath, this keeps the SQL port.
-    NodeCommandLine released =
-        new NodeCommandLine(
-            own.mainClass(), release.jars(), Optional.empty(), own.jvmOptions(), own.engine());
-    deployment.setProgram(released.with(Debugger.jvmOption(port)));
+    deployment.setProgram(release.program().with(Debugger.jvmOption(port)));
     deployment.start(List.of(server));
-    deployment.setProgram(own);
+    deployment.setProgram(release.program());
+    start();
+    deployment.setProgram(InstalledServers.program());
     awaitReady(server);
     return Debugger.attach(port);
+  }
+
+  /** Stops all servers, and copies their disks for {@link #revert}. */
+  void stopAndCopyDisks() throws Exception {
+    deployment.stop(servers());
+    for (String server : servers()) {
+      deployment.disk(server).copy();
+    }
+  }
+
+  /** Kills all servers, gives them the copies of their disks, and deletes their logs. */
+  void revert() throws Exception {
+    deployment.kill(servers());
+    for (String server : servers()) {
+      deployment.disk(server).revert();
+      Files.deleteIfExists(deployment.log(server));
+    }
   }
 
   /** Kills all servers (SIGKILL), and starts them with this build. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the data directories that each released version has written. */
+/** Opens the data directories that each released version has written, and backs them up. */
 @Tag("ci")
 @Tag("processes")
 @Timeout(900)
@@ -85,36 +85,29 @@ class ReleasedDataTest {
       assertThat(scan(cluster)).isEqualTo(rows);
       unused = cluster.releasedCommand("put", HOMED, "eu-west/7", "{\"note\":\"again\"}");
       assertThat(cluster.command("get", HOMED, "eu-west/7")).contains("again");
+      verifyBackup(cluster);
     }
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @MethodSource("dev.isochrone.chaos.upgrade.Release#versions")
-  void backUp_tableOfReleaseAfterOneCommand_restoresAllRows(String version) throws Exception {
-    try (ReleasedCluster cluster =
-        ReleasedCluster.create(
-            Release.build(version), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
-      cluster.createTables();
-      Path rows = writeRows();
-      String unused = cluster.releasedCommand("import", HOMED, rows.toString());
-      cluster.deployment().stop(cluster.servers());
-      cluster.start();
-      cluster.finalizeUpgrade();
-      String place = dir.resolve("backup").toString();
-      String key = WrappingKeys.createFile(dir.resolve("backup.key")).toString();
+  /** A table of any release needs only one command before it can be backed up. */
+  private void verifyBackup(ReleasedCluster cluster) throws Exception {
+    String place = dir.resolve("backup").toString();
+    String key = WrappingKeys.createFile(dir.resolve("backup.key")).toString();
 
-      unused = cluster.command("table", "alter", HOMED, "--history", "1d");
-      unused = cluster.command("backup", "run", "--to", place, "--key", key, "--once");
-      unused =
-          cluster.command(
-              "restore", "--from", place, "--key", key, "--table", HOMED, "--as", "copy");
+    var _ = cluster.command("table", "alter", HOMED, "--history", "1d");
+    var _ = cluster.command("backup", "run", "--to", place, "--key", key, "--once");
+    var _ =
+        cluster.command("restore", "--from", place, "--key", key, "--table", HOMED, "--as", "copy");
 
-      Path copy = dir.resolve("copy.jsonl");
-      unused = cluster.command("export", "copy", copy.toString());
-      assertThat(Files.readAllLines(copy))
-          .containsExactlyInAnyOrderElementsOf(Files.readAllLines(rows));
-    }
+    assertThat(export(cluster, "copy"))
+        .hasSize(ROWS)
+        .containsExactlyInAnyOrderElementsOf(export(cluster, HOMED));
+  }
+
+  private List<String> export(ReleasedCluster cluster, String table) throws Exception {
+    Path rows = dir.resolve(table + ".jsonl");
+    var _ = cluster.command("export", table, rows.toString());
+    return Files.readAllLines(rows);
   }
 
   private Path writeRows() throws Exception {

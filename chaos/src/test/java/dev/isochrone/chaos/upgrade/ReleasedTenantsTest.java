@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Takes the {@link Tenants} of the latest release, and their backup, through an upgrade. The first
- * two tests are the stages of one cluster.
+ * three tests are the stages of one cluster. The last one restores the backup of the first.
  */
 @Tag("ci")
 @Tag("processes")
@@ -34,10 +34,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedTenantsTest {
   private ReleasedCluster cluster;
   private Tenants tenants;
+  private String place;
+  private String key;
 
   @BeforeAll
   void createWithRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {
-    cluster = createCluster(dir);
+    place = dir.resolve("backup").toString();
+    key = WrappingKeys.createFile(dir.resolve("key")).toString();
+    cluster = createCluster(dir.resolve("cluster"));
     tenants = new Tenants(cluster);
     tenants.create();
   }
@@ -49,8 +53,26 @@ class ReleasedTenantsTest {
     }
   }
 
-  /** Statements and commits travel between a region of the release and one of this build. */
+  /** The backup has one move in its scan, and the opposite move in its feed. */
+  @Tag("full")
   @Order(1)
+  @Test
+  void backUp_withReleaseAfterEachMove_succeeds() throws Exception {
+    try (Sql sql = cluster.connectSql()) {
+      for (String home : List.of(Tenants.EU, Tenants.US)) {
+        sql.run(Tenants.move("bob", home));
+        var _ =
+            cluster.releasedCommand(
+                "backup", "run", "--once", "--to", place, "--key", key, "--timeout", "60");
+      }
+    }
+
+    assertThat(cluster.command("backup", "list", "--from", place, "--key", key))
+        .contains("tenants");
+  }
+
+  /** Statements and commits travel between a region of the release and one of this build. */
+  @Order(2)
   @Test
   void rollingUpgrade_ofOneRegionAndBack_keepsTenantsUsable() throws Exception {
     cluster.upgrade("eu-west-controller");
@@ -68,10 +90,9 @@ class ReleasedTenantsTest {
    * At the kill, us-east has written its half of the move, and eu-west has only prepared its half.
    */
   @Tag("full")
-  @Order(2)
+  @Order(3)
   @Test
   void start_afterKillDuringMove_completesItAndUsesAllObjects() throws Exception {
-
     Debugger node = cluster.debug("eu-west-a");
     try (Sql sql = cluster.connectSql(Tenants.EU)) {
       sql.run(Tenants.move("bob", Tenants.EU));
@@ -89,25 +110,14 @@ class ReleasedTenantsTest {
     tenants.addChildTable("notes");
   }
 
-  /** The backup has one move in its scan, and the opposite move in its feed. */
   @Tag("full")
+  @Order(4)
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void restore_backupOfReleaseIntoEmptyCluster_usesAllObjects(
       boolean isFinal, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {
-    String place = dir.resolve("backup").toString();
-    String key = WrappingKeys.createFile(dir.resolve("key")).toString();
-    try (ReleasedCluster source = createCluster(dir.resolve("source"));
-        Sql sql = source.connectSql()) {
-      new Tenants(source).create();
-      for (String home : List.of(Tenants.EU, Tenants.US)) {
-        sql.run(Tenants.move("bob", home));
-        var _ =
-            source.releasedCommand(
-                "backup", "run", "--once", "--to", place, "--key", key, "--timeout", "60");
-      }
-    }
-    try (ReleasedCluster target = createCluster(dir.resolve("target"))) {
+    cluster.close();
+    try (ReleasedCluster target = createCluster(dir)) {
       target.killAndUpgrade();
       if (isFinal) {
         target.finalizeUpgrade();

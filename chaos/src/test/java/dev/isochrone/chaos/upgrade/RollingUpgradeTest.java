@@ -2,19 +2,10 @@ package dev.isochrone.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.chaos.check.StrongReadChecker;
-import dev.isochrone.chaos.check.Verdict;
-import dev.isochrone.chaos.drill.InstalledServers;
-import dev.isochrone.chaos.history.History;
-import dev.isochrone.chaos.history.Level;
-import dev.isochrone.chaos.history.Operation;
-import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.cli.command.ExitCode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,40 +30,18 @@ class RollingUpgradeTest {
 
   private static final String NOTE = "written before the upgrade";
 
-  private static final Step[] UPGRADE_OF_ALL = {
-    Step.up("eu-west-controller"),
-    Step.up("eu-west-a"),
-    Step.up("eu-west-b"),
-    Step.up("eu-west-c"),
-    Step.up("us-east-a"),
-    Step.up("us-east-controller"),
-    Step.up("witness-controller")
+  private static final String[] SERVERS = {
+    "eu-west-controller",
+    "eu-west-a",
+    "eu-west-b",
+    "eu-west-c",
+    "us-east-a",
+    "us-east-controller",
+    "witness-controller"
   };
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path dir;
-
-  private final List<Operation> operations = new ArrayList<>();
-  private int clientsStarted;
-
-  /** The replacement of a server, by this build or by the release. */
-  private record Step(String server, boolean isUpgrade) {
-    static Step up(String server) {
-      return new Step(server, /* isUpgrade= */ true);
-    }
-
-    static Step back(String server) {
-      return new Step(server, /* isUpgrade= */ false);
-    }
-
-    void run(ReleasedCluster cluster) throws Exception {
-      if (isUpgrade) {
-        cluster.upgrade(server);
-      } else {
-        cluster.downgrade(server);
-      }
-    }
-  }
 
   static List<String> versionsWithSql() throws Exception {
     return Release.versionsFrom("0.3.0");
@@ -85,8 +54,11 @@ class RollingUpgradeTest {
     try (ReleasedCluster cluster = createCluster(Release.build(version))) {
       createTables(cluster);
 
-      replace(cluster, UPGRADE_OF_ALL);
-      replace(cluster, Step.back("eu-west-a"), Step.back("eu-west-controller"));
+      try (ClientLoad load = new ClientLoad(cluster, dir)) {
+        load.upgrade(SERVERS);
+        load.downgrade("eu-west-a", "eu-west-controller");
+        load.stopAndVerify();
+      }
 
       requireNote(cluster);
     }
@@ -127,19 +99,21 @@ class RollingUpgradeTest {
     try (ReleasedCluster cluster = createCluster(Release.build("0.1.0"))) {
       createTables(cluster);
 
-      replace(cluster, UPGRADE_OF_ALL);
-      replace(
-          cluster, Step.back("eu-west-a"), Step.back("eu-west-b"), Step.back("eu-west-controller"));
-      assertThat(cluster.run("upgrade", "finalize").output()).contains("earlier release");
-      replace(cluster, Step.up("eu-west-controller"), Step.up("eu-west-b"));
-      requireNotFinal(cluster);
-      replace(cluster, Step.up("eu-west-a"));
-      cluster.finalizeUpgrade();
-      for (String server : List.of("eu-west-a", "eu-west-controller")) {
-        cluster.awaitFinalized(server);
-        assertThat(cluster.startReleasedFails(server)).contains("keep this directory");
+      try (ClientLoad load = new ClientLoad(cluster, dir)) {
+        load.upgrade(SERVERS);
+        load.downgrade("eu-west-a", "eu-west-b", "eu-west-controller");
+        assertThat(cluster.run("upgrade", "finalize").output()).contains("earlier release");
+        load.upgrade("eu-west-controller", "eu-west-b");
+        requireNotFinal(cluster);
+        load.upgrade("eu-west-a");
+        cluster.finalizeUpgrade();
+        for (String server : List.of("eu-west-a", "eu-west-controller")) {
+          cluster.awaitFinalized(server);
+          assertThat(cluster.startReleasedFails(server)).contains("keep this directory");
+          load.awaitProgress();
+        }
+        load.stopAndVerify();
       }
-      replace(cluster, Step.up("eu-west-a"), Step.up("eu-west-controller"));
 
       requireNote(cluster);
     }
@@ -171,44 +145,5 @@ class RollingUpgradeTest {
     var _ =
         cluster.releasedCommand(
             "put", ReleasedApiClient.HOMED, NOTE_KEY, "{\"note\": \"" + NOTE + "\"}");
-  }
-
-  /** Replaces servers under load. Then reads all rows with all clients and checks all answers. */
-  private void replace(ReleasedCluster cluster, Step... steps) throws Exception {
-    List<ClientProcess> clients = new ArrayList<>();
-    try {
-      for (String version : Release.versions()) {
-        clients.add(startClient(cluster, Release.build(version).jars()));
-      }
-      clients.add(startClient(cluster, InstalledServers.classPath()));
-      ClientProcess.awaitProgress(clients);
-      for (Step step : steps) {
-        step.run(cluster);
-        ClientProcess.awaitProgress(clients);
-      }
-      for (ClientProcess client : clients) {
-        client.stopLoad();
-      }
-      cluster.awaitConvergence();
-      for (ClientProcess client : clients) {
-        operations.addAll(client.readAll());
-      }
-    } finally {
-      clients.forEach(ClientProcess::close);
-    }
-    assertThat(operations).filteredOn(operation -> !operation.isAnswered()).isEmpty();
-    assertThat(
-            StrongReadChecker.check(
-                new History(new Provenance("upgrade", 0, ""), operations, List.of()),
-                Set.of(Level.STRONG, Level.REGION_STRONG)))
-        .isInstanceOf(Verdict.Passed.class);
-  }
-
-  /** Starts a client. The clients of each version take turns in the regions. */
-  private ClientProcess startClient(ReleasedCluster cluster, String jars) throws Exception {
-    int number = clientsStarted++;
-    int versions = Release.versions().size() + 1;
-    int region = (number / versions + number % versions) % REGIONS.size();
-    return ClientProcess.start(jars, cluster.endpoints(), REGIONS.get(region), number, dir);
   }
 }

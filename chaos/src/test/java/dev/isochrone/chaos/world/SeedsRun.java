@@ -34,7 +34,7 @@ final class SeedsRun implements AutoCloseable {
   }
 
   /**
-   * Starts the JVM.
+   * Starts the JVM, with a lower priority than the tests that have deadlines.
    *
    * @param overlays classes that replace the product's
    * @param arguments those of {@link Seeds}
@@ -42,8 +42,10 @@ final class SeedsRun implements AutoCloseable {
   SeedsRun(Path parent, List<Path> overlays, String... arguments) throws IOException {
     Path dir = Files.createTempDirectory(parent, "seeds");
     output = dir.resolve("output");
+    List<String> command = new ArrayList<>(List.of("nice", "-n", "5"));
+    command.addAll(command(dir, overlays, List.of(arguments)));
     process =
-        new ProcessBuilder(command(dir, overlays, List.of(arguments)))
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

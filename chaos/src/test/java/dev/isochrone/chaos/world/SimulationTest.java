@@ -8,13 +8,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the seeds from 1 to {@code world.seeds}, in two JVMs at once. */
+/**
+ * Runs the seeds from 1 to {@code world.seeds}, in two JVMs at once. Their time is simulated, so
+ * they can run in the background, and use the processors while other tests wait.
+ */
 @Tag("ci")
-@Tag("processes")
+@Tag("background")
+@Order(1)
 class SimulationTest {
   private static final int SEEDS = Integer.getInteger("world.seeds", 4);
 
