@@ -289,12 +289,15 @@ public final class Failovers {
    * writes that the cut would revert. A count that fails or is late is left out.
    */
   private FailoverPreview preview(FailoverSurvey survey) {
-    TimeLimit deadline = TimeLimit.in(ATTEMPT_MAX, client.newDeadline().ticker());
     var directory = DirectoryWire.toProto(survey.directory());
+    Map<UnreceivedQuery, NodeId> toFailed = survey.queries();
+    Map<RevertedQuery, NodeId> toHeirs = survey.revertedQueries();
+    // The limit begins only now, because the steps above can take seconds on a busy machine.
+    TimeLimit deadline = TimeLimit.in(ATTEMPT_MAX, client.newDeadline().ticker());
     Map<UnreceivedQuery, CompletableFuture<UnreceivedWrites>> unreceived =
         count(
             survey.directory(),
-            survey.queries(),
+            toFailed,
             query ->
                 client.failoverCall(
                     FailoversGrpc.getCountUnreceivedMethod(),
@@ -304,7 +307,7 @@ public final class Failovers {
     Map<RevertedQuery, CompletableFuture<RevertedWrites>> reverted =
         count(
             survey.directory(),
-            survey.revertedQueries(),
+            toHeirs,
             query ->
                 client.failoverCall(
                     FailoversGrpc.getCountRevertedMethod(),
