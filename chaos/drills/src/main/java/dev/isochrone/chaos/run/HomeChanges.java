@@ -175,28 +175,30 @@ final class HomeChanges implements AutoCloseable {
   /**
    * Fails a region over, and waits until the heir serves its rows. The returned removal waits until
    * the region is back and has handed in its late writes, and then tells the workloads.
+   *
+   * <p>Like an operator, it asks for a preview before it gives the order. That preview also waits
+   * until the controllers have replaced a leader in the failed region.
    */
   private Nemesis.FaultRemoval failOver(Region region, Optional<Region> heir) throws IOException {
     boolean isDown = isDown(region);
     return order(
         "the failover of " + region,
         operator -> {
+          FailoverOrder order = new FailoverOrder(region, heir, /* isIsolated= */ true);
+          long begunNanos = params.ticker().nanos();
+          var _ = operator.failovers().preview(order);
           long orderedNanos = params.ticker().nanos();
-          FailoverPreview preview =
-              operator
-                  .failovers()
-                  .failOver(new FailoverOrder(region, heir, /* isIsolated= */ true));
+          FailoverPreview preview = operator.failovers().failOver(order);
           Directory directory = operator.directory();
           int origin = directory.region(region).orElseThrow().origin().number();
           int epoch = versions(directory).current();
           awaitHome(region, heir.orElseGet(() -> preview.heirs().values().iterator().next()));
           return () -> {
             awaitEnd(region);
-            // Without a lease, a region that runs serves until it hears of the failover.
             // From fencedNanos on, the failed region must not serve new requests. Without a lease,
             // a region that runs serves until it hears of the failover.
             long fencedNanos =
-                isDown || preview.lease().isPresent() ? orderedNanos : params.ticker().nanos();
+                isDown || preview.lease().isPresent() ? begunNanos : params.ticker().nanos();
             for (FailoverPreview.TableChange table : preview.tables()) {
               FailedRegion failed =
                   new FailedRegion(
