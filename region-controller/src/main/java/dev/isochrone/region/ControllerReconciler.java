@@ -281,7 +281,7 @@ final class ControllerReconciler {
       // A disk that replaces a lost one has no directory yet. It registers itself all the same,
       // because the voters' leader lets it join, and so get the directory, only once it is
       // registered.
-      if (!isFirstDisk && binding.isDone()) { // Only then the voters' leader lets it join.
+      if (!isFirstDisk && binding.isDone()) {
         binding = voters.submit(self).thenAccept(outcome -> log(self.getClass(), outcome));
       }
       return;

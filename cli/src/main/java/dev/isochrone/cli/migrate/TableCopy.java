@@ -53,7 +53,7 @@ record TableCopy(Source source, Target target, Progress progress) {
         send(copy, chunk, isLast);
       } catch (SQLException e) {
         // Then run copies the table again by chunks, where a lasting cause gets reported.
-        hasFailed = true; // If the cause lasts, the first chunk reports it.
+        hasFailed = true;
       }
     }
   }

@@ -45,7 +45,7 @@ record SqlColumns(List<Entry> columns, int knownFields) {
       DefinitionHead.skipComments(in);
       List<Entry> columns = in.list(1, SqlColumns::entry);
       // Each column has a permanent number. The definition notes the last one that was given out.
-      in.skip(Integer.BYTES); // The last number of a column.
+      in.skip(Integer.BYTES);
       return Optional.of(new SqlColumns(columns, in.nonNegativeInt("known fields")));
     } catch (FormatException e) {
       return Optional.empty(); // SQL does not show such a table either.

@@ -30,7 +30,7 @@ final class ServerVariables {
     Map<String, String> variables = new HashMap<>(clock.variables());
     boolean isNode = server.isNode();
     // The SQL port is not in the node's file, because older releases must be able to read that.
-    if (isNode && program.isThisRelease()) { // The node's file must suit older releases, too.
+    if (isNode && program.isThisRelease()) {
       variables.put(
           "ISOCHRONE_SQL_LISTEN", NodeFile.Sql.beside(server.address()).listen().toString());
     }

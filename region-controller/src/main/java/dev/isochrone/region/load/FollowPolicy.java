@@ -131,7 +131,7 @@ public final class FollowPolicy {
     }
     // The rows must keep their majority for another period in any case, so a move that fails is not
     // proposed again at once.
-    postpone(move); // It may fail.
+    postpone(move);
   }
 
   /** Lets rows wait for another period. */

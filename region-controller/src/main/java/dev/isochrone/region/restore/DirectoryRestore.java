@@ -385,7 +385,7 @@ public final class DirectoryRestore<C, S> {
       S logged = seat.leaveWithWholeLog();
       // The log is preferred only if it is at least as new as the copies. If a node has a newer
       // copy, this controller has an older disk, and its log lacks commits after all.
-      if (subject.newer(logged, newest).equals(logged)) { // An older disk proves nothing.
+      if (subject.newer(logged, newest).equals(logged)) {
         try {
           restored = subject.giveUp(logged, losses);
           newest = logged;

@@ -131,7 +131,7 @@ final class StepKills {
     TimeLimit deadline = params.deadline(timeout);
     // A split by fork can end before the killed servers are started again, and awaitHealthy fails
     // if a server is down.
-    awaitRestarts(); // A fork can end before them, and the next wait fails if a server is down.
+    awaitRestarts();
     deployment.awaitHealthy(timeout);
     // The planner spares a region until its killed node logs that it serves, and a node answers
     // requests before it logs that.

@@ -479,7 +479,7 @@ public final class Restore {
         listener.onFile("writing", earlierFiles + file + 1, allFiles, rows);
         // A mark counts the written files. If some rows are from an older moment, the next run may
         // find other files for this moment, so the count would be wrong. Then no progress is saved.
-        if (older.isEmpty()) { // Otherwise the next run may find other files for this moment.
+        if (older.isEmpty()) {
           marks.save(markOf(job).afterFile());
         }
       }

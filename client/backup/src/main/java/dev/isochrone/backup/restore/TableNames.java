@@ -46,7 +46,7 @@ final class TableNames {
     }
     // Where two tables claim the name at one moment, the one that is restorable then wins. The
     // other may be in doubt: the backup lacks its definition of that moment.
-    meanings.putAll(certain); // The name of a table in doubt is a guess.
+    meanings.putAll(certain);
     return meanings;
   }
 

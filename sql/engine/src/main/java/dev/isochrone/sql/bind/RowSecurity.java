@@ -194,7 +194,7 @@ public final class RowSecurity {
         && context.authority().state().readsPast()) {
       Guarded object = Guarded.of(table.object());
       // Only the owner may read this table's past, and no view lends that right.
-      if (!context.authority().current().owns(object)) { // No view lends the past.
+      if (!context.authority().current().owns(object)) {
         throw context
             .authority()
             .current()

@@ -56,7 +56,7 @@ final class ForeignKeyCheck {
     boolean isHomeKey = reference.isHomeKey(context.schema());
     List<@Nullable Object[]> orphans;
     // A table that refers to itself can't use the known parents, because this check moves them.
-    if (isHomeKey && reference.parent().oid() == reference.child().oid()) { // Its parents move.
+    if (isHomeKey && reference.parent().oid() == reference.child().oid()) {
       orphans = new ReferenceReader(reference).orphans(rows, reader, Guard.NONE, onStray);
     } else {
       parents.scanIfCheaper(reader, Guard.NONE);

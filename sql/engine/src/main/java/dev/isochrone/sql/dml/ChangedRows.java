@@ -72,7 +72,7 @@ final class ChangedRows {
       long uses = run.context().functions().useCount(table);
       returned.add(run.evaluate(returning));
       // A function in RETURNING that has used the table has done so before the row is written.
-      if (run.context().functions().useCount(table) != uses) { // The function has missed this row.
+      if (run.context().functions().useCount(table) != uses) {
         throw SqlException.notSupported(
                 "a volatile function in RETURNING that uses the written table")
             .withHint("Put the write into WITH, and call the function in the main query.");

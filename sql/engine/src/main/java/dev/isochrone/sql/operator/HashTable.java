@@ -88,7 +88,7 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     } catch (SqlException e) {
       // This method only computes ahead, and the search may never come. So an error that the values
       // cause, such as a failed cast, is left to the search. Any other error is thrown again.
-      Fallback.rethrowUnlessValueError(e); // The search may never come.
+      Fallback.rethrowUnlessValueError(e);
       return OptionalInt.empty();
     }
   }

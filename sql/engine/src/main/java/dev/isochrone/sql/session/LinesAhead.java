@@ -68,7 +68,7 @@ final class LinesAhead {
       coming = read();
     }
     // Parses the chunk on this thread. If the other thread has begun the task, this does nothing.
-    present.parsing().run(); // Unless the other thread has begun.
+    present.parsing().run();
     boolean isParsed = requireNonNull(Futures.getUnchecked(present.parsing()));
     Line line = present.lines().poll();
     if (line == null && failure != null) {

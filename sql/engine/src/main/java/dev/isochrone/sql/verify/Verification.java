@@ -172,7 +172,7 @@ public final class Verification {
     if (!sums.isEmpty()) {
       // The second pass over the rows reports the incomplete rows again, which would count them
       // twice.
-      findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE); // It recurs.
+      findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE);
       forEachBatch(rows ->
           sums.forEach(
               (index, own) -> index.withClaims().forEach(each -> findMissing(each, rows, own))));

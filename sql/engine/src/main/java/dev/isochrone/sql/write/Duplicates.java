@@ -109,7 +109,6 @@ record Duplicates(SqlTransaction transaction, Table table) {
   void prefetch(List<@Nullable Object[]> rows, List<Index> arbiters, Runnable checkCancelled) {
     List<Key> keys = new ArrayList<>(Lists.transform(rows, RowCodec::keyOf));
     for (Index index : table.allIndexes()) {
-      // The expressions of other indexes must not fail for a row that is never inserted.
       // Computes the entries only for arbiters, and for indexes of plain columns. The expressions
       // of other indexes must not fail for a row that is never inserted.
       if (index.isUnique() && !index.isKey() && (index.isPlain() || arbiters.contains(index))) {

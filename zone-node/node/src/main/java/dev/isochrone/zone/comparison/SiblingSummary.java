@@ -72,7 +72,7 @@ public record SiblingSummary(
     if (copy.isEmpty() && !hashes.keySet().stream().allMatch(frontiers::covers)) {
       // The copy has no row, and some versions are still on their way to it. Those that had arrived
       // may have been deletions whose tombstones the copy has removed since.
-      return Optional.empty(); // The versions that had arrived may be forgotten deletions.
+      return Optional.empty();
     }
     boolean isLacking = false;
     for (Map.Entry<Stamp, Long> version : hashes.entrySet()) {

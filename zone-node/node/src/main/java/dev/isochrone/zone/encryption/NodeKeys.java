@@ -357,7 +357,7 @@ public final class NodeKeys implements AutoCloseable {
 
   private KeyState state(String failure) {
     // `load` sets `loaded` last, so the values below are at least as new as this version.
-    long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
+    long version = loaded.map(RegionKeys::version).orElse(0L);
     return new KeyState(
         version,
         keyring.primaryId(),

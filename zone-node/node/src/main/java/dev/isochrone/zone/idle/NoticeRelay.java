@@ -127,7 +127,7 @@ public final class NoticeRelay {
       // Drop the last round's notice, and what has arrived too late for that round. A merged notice
       // has the earliest `until` of its parts, so one old part would make this round's whole notice
       // old.
-      gathered = Optional.empty(); // A late notice would make the merged one old.
+      gathered = Optional.empty();
       node.announce();
       node.after(GATHER.plus(GATHER_PER_LEVEL.multipliedBy(tree.height())), () -> passUp(parent));
     }

@@ -278,7 +278,7 @@ public final class ReplicaManager implements LocalReplicas {
         // Only a new, empty fork can join a running log. Any other child may have a state, and the
         // running log has skipped its entries.
         if (!child.isForked() || Files.exists(files)) {
-          return false; // It may have a state, and the log has skipped its entries.
+          return false;
         }
         context.data().logNotes().follow(List.of(child.id()), log);
         open(child, files);

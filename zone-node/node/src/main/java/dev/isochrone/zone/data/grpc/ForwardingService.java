@@ -56,7 +56,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
     var scan = request.getScan().toBuilder();
     // The scan must not be passed on. It still gets the forwarder, but only to fetch the parts that
     // an ordered scan merges.
-    scan.getHeaderBuilder().setNoForward(true); // The forwarder is only for the parts of a merge.
+    scan.getHeaderBuilder().setNoForward(true);
     try {
       ForwardingGateway from =
           ForwardingGatewayWire.fromProto(request.getHeader(), gateway.directory().cluster().id())

@@ -186,7 +186,7 @@ final class ScanPages {
     boolean isFirst = isEnded.compareAndSet(false, true);
     // A request with a part reads one partition for a scan in the order of the primary key. The
     // node that merges the parts counts that scan.
-    if (isFirst && request.part().isEmpty()) { // A merge counts for its parts.
+    if (isFirst && request.part().isEmpty()) {
       stats.record(RequestKind.SCAN, outcome, startNanos);
     }
     return isFirst;

@@ -200,7 +200,7 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
                   .setSelector(ProtoBytes.toProto(scope.selector())));
       // `create` refuses the key of the creating node's region, but can't know those of other
       // regions. So each node reports it here if a subject uses the key of its own region.
-      if (usesRegionKey(subject)) { // The node that created it only knew its own region's key.
+      if (usesRegionKey(subject)) {
         status.setKeyState(KeyState.UNAVAILABLE).setProblem(PROTECTS_REGION);
       } else if (!subject.isErased()) {
         describeDataKey(subject, status);

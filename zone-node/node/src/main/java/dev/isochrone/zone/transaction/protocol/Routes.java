@@ -341,7 +341,7 @@ public record Routes(Directory directory) {
     // The directory lacks the region, which is either removed or newer than this directory. It was
     // removed if it has a departure. It was also removed if the directory knows a later origin:
     // origins are given out in ascending order, so the directory has known this one too.
-    if (layout.isEmpty()) { // Origins only grow, so this directory is not just too old.
+    if (layout.isEmpty()) {
       return directory.departure(origin).isPresent()
           || directory.regions().values().stream()
               .anyMatch(other -> other.origin().compareTo(origin) > 0);

@@ -213,7 +213,7 @@ public final class LinkedOutbox implements PeerAckListener {
     public OutboxWatermark announced() {
       // Ask before reading the metadata. In the other order, the partition could become verified in
       // between, and the freeze of its unverified state would be sent.
-      boolean isWithheld = replica.mayLackOwnWrites(); // Before the state that it speaks of.
+      boolean isWithheld = replica.mayLackOwnWrites();
       PartitionMetadata metadata = replica.metadata();
       OutboxWatermark announced = metadata.time().announced();
       boolean hasAllRows = announced.sequence() >= endOfCopy(metadata);

@@ -156,7 +156,7 @@ public final class RowSync implements AutoCloseable {
     }
     // An exception in the next lines may lose flushed keys that were taken but not copied yet. So
     // the attempt is put back only afterwards, and a failure makes the next call begin a new walk.
-    attempt = null; // An exception may lose keys.
+    attempt = null;
     Optional<SplitStep.Sync> next = isStarted(current) ? copy(current) : start(current);
     // A walk that has missed keys ends its attempt, and the next call begins another one.
     if (current.hasMissedKeys && current.isWalked()) {

@@ -293,7 +293,7 @@ final class Maintenance {
    */
   private boolean convert(ListEditor editor) throws IOException {
     // Copy twice what flushes have added ahead of the conversion, so that it overtakes any load.
-    long owed = 2 * addedBytes; // So the conversion overtakes any load.
+    long owed = 2 * addedBytes;
     addedBytes = 0;
     if (!config.mayConvert().getAsBoolean() || !budget.tryConvert(this)) {
       return false;

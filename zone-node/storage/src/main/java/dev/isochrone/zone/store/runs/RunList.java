@@ -195,7 +195,7 @@ record RunList(
       }
       // The format puts these tables after the key of a conversion. There is no conversion here, so
       // an empty key fills the place, and decode ignores it.
-      if (!withoutTuples.isEmpty()) { // They follow an empty key, which then means nothing.
+      if (!withoutTuples.isEmpty()) {
         out.bytes(Bytes.EMPTY).varint(withoutTuples.size());
         withoutTuples.forEach(out::u32);
       }
