@@ -67,7 +67,7 @@ class ReleasedTenantsTest {
       }
     }
 
-    assertThat(cluster.command("backup", "list", "--from", place, "--key", key))
+    assertThat(cluster.release().isochrone("backup", "list", "--from", place, "--key", key))
         .contains("tenants");
   }
 
