@@ -25,6 +25,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -86,7 +87,8 @@ class WorkloadsOnClusterTest {
             .contains(Violation.ELEMENT_LOST, Violation.ELEMENT_OF_NOBODY);
 
         workloads.values().forEach(DrillWorkload::close);
-        assertThat(client.schema().awaitPropagation(directory -> directory.tables().isEmpty()))
+        assertThat(client.schema().awaitPropagation(WorkloadsOnClusterTest::hasNoOwnTables))
+            .as(() -> "nodes that still have " + client.directory().tables().keySet())
             .isEmpty();
         Awaitility.await()
             .untilAsserted(() ->
@@ -98,6 +100,12 @@ class WorkloadsOnClusterTest {
       workloads.values().forEach(DrillWorkload::close);
       deployment.kill(deployment.servers().stream().map(LocalDeployment.Server::name).toList());
     }
+  }
+
+  /** The first NOTIFY and the first backup create tables for the whole cluster, which stay. */
+  private static boolean hasNoOwnTables(Directory directory) {
+    return directory.tables().keySet().stream()
+        .allMatch(table -> List.of("pg_notify", "backups").contains(table.namespace()));
   }
 
   private void runWorkloads(LocalDeployment deployment, IsochroneClient client) throws Exception {

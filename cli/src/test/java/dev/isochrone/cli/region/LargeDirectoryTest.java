@@ -90,7 +90,7 @@ class LargeDirectoryTest {
     figures.add("the state has " + new GlobalStateCodec().encode(large).length() + " bytes");
     for (String line : LAST_CHANGES) {
       long start = System.nanoTime();
-      done(run(line + " --timeout 60"));
+      done(run(line));
       figures.add(line + ": " + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
     }
     Files.write(Path.of("target/large-directory.txt"), figures);
@@ -101,7 +101,7 @@ class LargeDirectoryTest {
   void directoryAtItsLimits_servesRows_takesTheLastChanges_andRefusesMore() throws Exception {
     restartWithLargeDirectory();
 
-    LAST_CHANGES.forEach(line -> done(run(line + " --timeout 60")));
+    LAST_CHANGES.forEach(line -> done(run(line)));
 
     assertThat(run("table create more --key id:int64 --pinned eu-west").err())
         .contains("10000 tables");
