@@ -204,6 +204,13 @@ public interface StoreTransaction {
   void validate();
 
   /**
+   * Fails with 40001 if the transaction has lost the lock of a row that it has deleted or given
+   * other unique values, and another transaction has changed that row. It checks the rows since the
+   * innermost savepoint.
+   */
+  void validateRemovals();
+
+  /**
    * Commits. As in PostgreSQL, the work of a commit has no timeout.
    *
    * @param checkTimeout throws to end a wait between two attempts

@@ -520,6 +520,8 @@ final class ForeignKeys {
           awaitRemoval(locker, children.next())
               .map(child -> byValues.get(references.ofChild(child)));
       if (parent.isPresent()) {
+        // The child may be one that this transaction has removed, under a lock that was lost.
+        context.transaction().stored().validateRemovals();
         throw Violations.stillReferenced(reference, parent.get(), context);
       }
     }

@@ -87,7 +87,13 @@ public final class Violations {
             check.name(), table.name()));
   }
 
-  static SqlException duplicate(Index index, @Nullable Object[] row, Environment environment) {
+  /**
+   * Returns the error for a duplicate value, or throws a conflict. The conflict is for a
+   * transaction that has lost the lock of a row while another one gave that row a new key. It would
+   * otherwise report the row as a duplicate of itself.
+   */
+  static SqlException duplicate(Index index, @Nullable Object[] row, Context context) {
+    context.transaction().stored().validateRemovals();
     return in(
             index.table(),
             index.definition(),
@@ -96,7 +102,7 @@ public final class Violations {
                     "conflicting key value violates exclusion constraint \"%s\"", index.name())
                 : SqlState.UNIQUE_VIOLATION.error(
                     "duplicate key value violates unique constraint \"%s\"", index.name()))
-        .withDetail(key(index, row, environment) + " already exists.");
+        .withDetail(key(index, row, context) + " already exists.");
   }
 
   public static SqlException existingDuplicate(

@@ -385,6 +385,10 @@ final class MemoryTransaction implements StoreTransaction {
     }
   }
 
+  /** This store loses no locks. */
+  @Override
+  public void validateRemovals() {}
+
   @Override
   public void validate() {
     synchronized (store) {

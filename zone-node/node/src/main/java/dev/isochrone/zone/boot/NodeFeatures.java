@@ -76,6 +76,7 @@ import dev.isochrone.zone.transaction.grpc.DeletedRowsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsService;
 import dev.isochrone.zone.transaction.participant.DeletedRows;
+import dev.isochrone.zone.write.LockQueue;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -104,6 +105,7 @@ final class NodeFeatures {
   private final NodeMetrics metrics;
   private final SqlLayer sql;
   private final GossipFeature gossip;
+  private final Gateway gateway;
 
   /**
    * The open ports: first the one for clients, then the one for servers. {@code listen} opens them
@@ -119,7 +121,7 @@ final class NodeFeatures {
     this.gossip = new GossipFeature(node);
     LocalNode localNode = localNode(node, security.subjects());
     ExecutorService historyReads = HistoryFeature.newThreads(localNode.node());
-    Gateway gateway = gateway(node, localNode, replicas, historyReads);
+    this.gateway = gateway(node, localNode, replicas, historyReads);
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans = scans(localNode, gateway, replicas);
     var participants = new TransactionsFeature(node, localNode, gateway, replicas);
@@ -387,6 +389,10 @@ final class NodeFeatures {
 
   ClusterView view() {
     return view;
+  }
+
+  LockQueue rowLocks() {
+    return gateway.writes().locks();
   }
 
   NodeMetrics metrics() {

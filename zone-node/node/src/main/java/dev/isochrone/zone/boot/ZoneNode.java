@@ -63,6 +63,7 @@ import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.partition.replica.WriteLimits;
 import dev.isochrone.zone.replicas.LogMover;
 import dev.isochrone.zone.replicas.ReplicaManager;
+import dev.isochrone.zone.write.LockQueue;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -275,6 +276,11 @@ public final class ZoneNode implements AutoCloseable {
   /** This node's replica of a partition; for tests. */
   public Optional<PartitionReplica> replica(int partition) {
     return replicas.find(partition);
+  }
+
+  /** The row locks that this node has granted as a leader; for tests. */
+  public LockQueue rowLocks() {
+    return features.rowLocks();
   }
 
   /**

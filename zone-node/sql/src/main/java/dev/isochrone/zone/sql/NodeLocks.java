@@ -14,6 +14,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTable;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Savepoint;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
@@ -73,8 +74,8 @@ final class NodeLocks {
   /** The searches for children that the commit may have to repeat. A rollback removes the last. */
   private final List<Search> searches = new ArrayList<>();
 
-  /** The number of open savepoints, without that of {@link #undo}. */
-  private int savepointCount;
+  /** The marks of the open savepoints, the innermost last, without that of {@link #undo}. */
+  private final List<Integer> savepoints = new ArrayList<>();
 
   /** Null unless the running statement can be repeated, and has something to undo. */
   private @Nullable StatementUndo undo;
@@ -256,17 +257,17 @@ final class NodeLocks {
    * Sets a savepoint. A rollback to it tells the listener the mark after which it frees the locks.
    */
   Savepoint savepoint(IntConsumer onRollBack) {
-    int depth = savepointCount;
+    int depth = savepoints.size();
     String name = "level " + depth;
     SqlErrors.throwIfRefused(transaction.savepoint(name));
-    savepointCount++;
     int lockMark = locking.mark();
+    savepoints.add(lockMark);
     int searchCount = searches.size();
     return new Savepoint() {
       @Override
       public void rollBack() {
         SqlErrors.throwIfRefused(transaction.rollBackTo(name));
-        savepointCount = depth + 1;
+        savepoints.subList(depth + 1, savepoints.size()).clear();
         onRollBack.accept(lockMark);
         searches.subList(searchCount, searches.size()).clear();
         var _ = waiter.uncancellable().await(locking.unlockSince(lockMark));
@@ -275,7 +276,7 @@ final class NodeLocks {
       @Override
       public void release() {
         SqlErrors.throwIfRefused(transaction.release(name));
-        savepointCount = depth;
+        savepoints.subList(depth, savepoints.size()).clear();
       }
     };
   }
@@ -359,6 +360,16 @@ final class NodeLocks {
     return outcome instanceof Outcome.Done && findsOrphans()
         ? Outcome.refused(Refusals.CHECKED)
         : outcome;
+  }
+
+  /**
+   * See {@link StoreTransaction#validateRemovals}. A rollback to the innermost savepoint leaves the
+   * earlier locks to the commit, so a loop that catches many errors checks each row only once.
+   */
+  Outcome<Step.Ok> validateRemovals() {
+    int mark = savepoints.isEmpty() ? 0 : savepoints.getLast();
+    return endAfterConflict(
+        await(locking.validateKeysSince(mark, waiter.deadline(transaction.rowCount()))));
   }
 
   private Outcome<Step.Ok> validateRows() {
@@ -452,7 +463,7 @@ final class NodeLocks {
       return waiter.await(statement);
     } catch (SqlException e) {
       locking.cancel();
-      if (savepointCount == 0 || !Waiter.endsSoon(statement)) {
+      if (savepoints.isEmpty() || !Waiter.endsSoon(statement)) {
         transaction.rollBack();
       }
       throw e;

@@ -390,6 +390,13 @@ final class NodeTransaction implements StoreTransaction {
     return begun == null || !isHeld || begun.transaction().isOpen();
   }
 
+  @Override
+  public void validateRemovals() {
+    if (isHeld) {
+      Step.Ok _ = SqlErrors.valueOf(begun().locks().validateRemovals());
+    }
+  }
+
   /**
    * Fails where a commit would, because something that the transaction has read has changed, but
    * commits nothing.

@@ -15,6 +15,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -312,6 +313,24 @@ public final class Locking {
   /** Names the present moment for {@link #unlockSince}. */
   public int mark() {
     return locks.mark();
+  }
+
+  /**
+   * Refuses if another transaction has changed a row that this one has locked as KEY_WRITE after a
+   * mark, so that the lock must have been lost. Without such rows, it sends no call.
+   */
+  public CompletableFuture<Outcome<Step.Ok>> validateKeysSince(int mark, TimeLimit deadline) {
+    return transaction.statement(() -> {
+      Set<StoredKey> keys = locks.grantedSince(mark);
+      keys.removeIf(
+          key -> locks.modeOf(key) != RowLockMode.KEY_WRITE || !reads.rows().containsKey(key));
+      return keys.isEmpty()
+          ? Step.OK
+          : node.calls()
+              .repeatUnlessAway(
+                  Refusals::isTransient, deadline, () -> reads.validateOnly(keys, deadline))
+              .then(any -> Step.OK);
+    });
   }
 
   /** Gives back the locks after a mark. The writes since then must be rolled back already. */

@@ -646,6 +646,13 @@ final class Reads {
         });
   }
 
+  /** Refused unless these rows are still as they were read. The snapshot stays where it is. */
+  Step<?> validateOnly(Set<StoredKey> keys, TimeLimit deadline) {
+    Reads some = untracked(calls, trips);
+    keys.forEach(key -> some.rows.put(key, Objects.requireNonNull(rows.get(key))));
+    return some.validate(deadline);
+  }
+
   /** Divides the scanned ranges after a split, so that each lies in one partition again. */
   Step<?> followSplits(TimeLimit deadline) {
     return new SplitRanges(calls, trips, deadline).divide(ranges);
