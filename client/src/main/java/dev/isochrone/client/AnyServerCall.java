@@ -66,6 +66,20 @@ final class AnyServerCall<Q, A, V> {
         : TimeLimit.in(ATTEMPT_TIMEOUT_MAX, deadline.ticker());
   }
 
+  /**
+   * Lengthens the attempt of a request that is repeated until a deadline. The attempt gets at least
+   * a third of the time that has passed, so that a longer timeout helps if all servers are slow.
+   *
+   * @param timeout the whole time of the request, which ends at the deadline
+   */
+  static TimeLimit lengthen(TimeLimit attempt, Duration timeout, TimeLimit deadline) {
+    long remaining = deadline.remainingNanos();
+    long wanted = Math.min((timeout.toNanos() - remaining) / 3, remaining);
+    return wanted > attempt.remainingNanos()
+        ? TimeLimit.in(Duration.ofNanos(wanted), deadline.ticker())
+        : attempt;
+  }
+
   /** Returns the first answer, or fails with the refusal of the last server if none answers. */
   CompletableFuture<V> send(List<Address> servers) {
     send(servers, 0, AttemptRefusals.NOT_ASKED);

@@ -380,10 +380,12 @@ public final class Failovers {
     TimeLimit deadline = client.newDeadline();
     boolean mayHaveHappened = false;
     for (int attempt = 0; ; attempt++) {
+      TimeLimit part = TimeLimit.in(ATTEMPT_MAX, deadline.ticker());
+      TimeLimit limit = AnyServerCall.lengthen(part, client.timeout(), deadline);
       try {
         return IsochroneClient.join(
             client
-                .failoverCall(method, request, parser, TimeLimit.in(ATTEMPT_MAX, deadline.ticker()))
+                .failoverCall(method, request, parser, limit)
                 .send(address(nodes.get(attempt % nodes.size()))));
       } catch (RefusedException e) {
         Refusal refusal = e.refusal();

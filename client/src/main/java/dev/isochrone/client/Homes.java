@@ -160,7 +160,8 @@ public final class Homes {
     List<Address> nodes = nodesThatMayHold(table, scope);
     boolean mayHaveMoved = false;
     for (int attempt = 0; ; attempt++) {
-      TimeLimit limit = nodes.size() > 1 ? AnyServerCall.attemptDeadline(deadline) : deadline;
+      TimeLimit part = nodes.size() > 1 ? AnyServerCall.attemptDeadline(deadline) : deadline;
+      TimeLimit limit = AnyServerCall.lengthen(part, client.timeout(), deadline);
       try {
         return IsochroneClient.join(
             client

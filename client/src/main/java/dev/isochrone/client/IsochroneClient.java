@@ -373,6 +373,10 @@ public final class IsochroneClient implements AutoCloseable {
     return dispatcher.deadlineAfter(config.timeout());
   }
 
+  Duration timeout() {
+    return config.timeout();
+  }
+
   /** Returns a new request id, unique among all clients. */
   String nextRequestId() {
     return dispatcher.requestIds().get();

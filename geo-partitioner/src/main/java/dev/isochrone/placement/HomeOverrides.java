@@ -130,14 +130,15 @@ public record HomeOverrides(
     if (moved.keySet().stream().anyMatch(token -> token.length() != TOKEN_BYTES)) {
       throw new IllegalArgumentException("a token must have " + TOKEN_BYTES + " bytes");
     }
+    Map<Region, Map<Region, Integer>> formerHomes = formerHomes(moved.values());
     Map<Input, Bytes> known = new HashMap<>();
-    moved.values().stream()
-        .flatMap(each -> Stream.concat(Stream.of(each.home()), each.former().keySet().stream()))
+    formerHomes.entrySet().stream()
+        .flatMap(each -> Stream.concat(Stream.of(each.getKey()), each.getValue().keySet().stream()))
         .map(region -> Key.of(region.name()))
         .flatMap(name -> Stream.of(new Input(OF_HOME_VALUE, name), new Input(OF_RULE_HOME, name)))
         .forEach(input -> known.computeIfAbsent(input, any -> token(secret, tableId, input)));
     known.values().removeIf(token -> !moved.containsKey(token));
-    return new IndexedMap<>(moved, all -> new Index(formerHomes(all), known));
+    return new IndexedMap<>(moved, any -> new Index(formerHomes, known));
   }
 
   /** The moved home of this key's partition key, or else of its home value. */

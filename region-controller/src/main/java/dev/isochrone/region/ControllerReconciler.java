@@ -275,7 +275,7 @@ final class ControllerReconciler {
     Checks.require(
         ControllerRegistry.findOtherDisk(self, global).or(() -> replaced.getNow(Optional.empty())));
     if (replaced.isDone() && ++rounds % ROUNDS_PER_QUESTION == 0) {
-      replaced = laterDisk.find();
+      replaced = laterDisk.find(global);
     }
     if (global.cluster().isEmpty()) {
       // A disk that replaces a lost one has no directory yet. It registers itself all the same,

@@ -43,11 +43,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A cluster works with a directory at its limits. So many commands would take hours, so the test
- * writes the controller's checkpoint.
+ * writes the controller's checkpoint. It runs alone, because its five servers use both processors.
  */
+@Isolated
 @Timeout(900)
 class LargeDirectoryTest {
   private static final String EU = "eu-west";

@@ -133,7 +133,7 @@ public record FirstStart(
   private void checkNotReplaced() throws IOException {
     Optional<Refusal> refusal =
         LaterDisk.of(config, disk.member(), roster)
-            .find()
+            .find(GlobalDirectoryState.EMPTY)
             .completeOnTimeout(Optional.empty(), ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (refusal.isPresent()) {

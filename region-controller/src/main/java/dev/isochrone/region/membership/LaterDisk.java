@@ -41,15 +41,20 @@ public record LaterDisk(
         others.isEmpty() ? Optional.empty() : Optional.of(roster.clientOf(others)));
   }
 
-  /** The refusal if there is a later disk; empty if not, or if no other controller answers. */
-  public CompletableFuture<Optional<Refusal>> find() {
+  /**
+   * The refusal if there is a later disk; empty if not, or if no other controller answers.
+   *
+   * @param known this controller's copy, which spares the other one sending a large directory whole
+   */
+  public CompletableFuture<Optional<Refusal>> find(GlobalDirectoryState known) {
     return others
-        .map(voters -> voters.mirror(GlobalDirectoryState.EMPTY).thenApply(this::findIn))
+        .map(voters -> voters.mirror(known).thenApply(answer -> findIn(answer, known)))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  private Optional<Refusal> findIn(Outcome<Optional<GlobalDirectoryState>> answer) {
-    return answer.toOptional().flatMap(state -> state).stream()
+  private Optional<Refusal> findIn(
+      Outcome<Optional<GlobalDirectoryState>> answer, GlobalDirectoryState known) {
+    return answer.toOptional().map(other -> other.orElse(known)).stream()
         .flatMap(global -> global.controllers().keySet().stream())
         .flatMap(disk -> DiskName.of(disk, controllers).stream())
         .filter(disk -> disk.server().equals(self.server()) && disk.number() > self.number())
