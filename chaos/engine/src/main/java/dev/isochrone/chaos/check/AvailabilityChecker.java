@@ -75,6 +75,7 @@ public final class AvailabilityChecker {
   private void checkGap(String partition, List<Operation> operations, long from, long to) {
     longestGap = Math.max(longestGap, to - from);
     if (to - from > limits.gapNanosMax()) {
+      long first = operations.get(0).invokedNanos();
       List<Operation> around =
           operations.stream()
               .filter(Operation::isAnswered)
@@ -84,8 +85,8 @@ public final class AvailabilityChecker {
           new Finding(
               Violation.UNAVAILABLE,
               partition,
-              "no operation was answered for %s ms, starting at %s ms"
-                  .formatted(NANOSECONDS.toMillis(to - from), NANOSECONDS.toMillis(from)),
+              "no operation was answered for %s ms, starting %s ms after the first request"
+                  .formatted(NANOSECONDS.toMillis(to - from), NANOSECONDS.toMillis(from - first)),
               around));
     }
   }

@@ -36,6 +36,20 @@ class AvailabilityCheckerTest {
     assertThat(Verdicts.shownOperations(verdict)).isEqualTo(operations);
   }
 
+  @Test
+  void check_gap_isDatedFromTheFirstRequest() {
+    String lines =
+        """
+        7000000000..7002000000 p1 put x=a
+        7003000000..7009000000 p1 put x=b
+        """;
+    Verdict verdict = AvailabilityChecker.check(TextHistory.history(lines), key -> key, LIMITS);
+
+    assertThat(((Verdict.Failed) verdict).findings())
+        .extracting(Finding::description)
+        .contains("no operation was answered for 7 ms, starting 2 ms after the first request");
+  }
+
   static Stream<Arguments> wrong() {
     return Stream.of(wrongFirst(), wrongLast()).flatMap(arguments -> arguments);
   }
