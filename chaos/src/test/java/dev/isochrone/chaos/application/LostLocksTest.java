@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transaction that has lost a row lock gets a conflict, and no false violation. */
 @Tag("ci")
@@ -78,6 +80,20 @@ class LostLocksTest {
   void duplicate_afterALostLockOfAnUnchangedRow_isReported() throws SQLException {
     loser.run("BEGIN; DELETE FROM children");
     locks.clear(any -> true);
+
+    assertThat(loser.state("INSERT INTO parents VALUES (1)")).isEqualTo("23505");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ALTER TABLE children ADD note text; UPDATE children SET note = ''",
+        "ALTER TABLE children ALTER parent TYPE bigint",
+        "TRUNCATE children",
+        "DROP TABLE children"
+      })
+  void duplicate_afterADeletionAndDdl_isReported(String ddl) throws SQLException {
+    loser.run("BEGIN; DELETE FROM children", ddl);
 
     assertThat(loser.state("INSERT INTO parents VALUES (1)")).isEqualTo("23505");
   }
