@@ -23,9 +23,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Transactions that spill, or that use up a node's memory. */
 @Tag("ci")
+@Isolated // One test measures the heap.
 class LargeTransactionsTest extends BankFixture {
   private static final int BATCH_ROWS = 500;
   private static final Optional<Document> LARGE =
