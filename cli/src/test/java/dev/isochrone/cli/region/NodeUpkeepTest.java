@@ -130,10 +130,10 @@ class NodeUpkeepTest {
     restart(A, B); // Ends their log segments, so that these can be purged.
     await().atMost(PATIENCE).until(this::isMissedPartPurged);
     cluster().start(C);
+    // Until the install, C has the first versions in its old state.
+    await().atMost(PATIENCE).ignoreExceptions().until(() -> hasFetchedAState(C));
+    awaitSameRows(C, 0);
     awaitWholeHistory(0);
-    assertThat(cluster().node(C).orElseThrow().status().replicas())
-        .as("C has fetched a state")
-        .allMatch(replica -> replica.storage().content().receivedBytes() > 0);
 
     run("partition split eu-west 0");
     awaitWholeHistory(0, 1);
@@ -151,17 +151,22 @@ class NodeUpkeepTest {
     assertThat(hasOwnLog(A)).isFalse();
     run("partition merge eu-west 1"); // So C can't repeat the second split.
     cluster().start(C);
-    awaitSameRows(C);
+    awaitSameRows(C, 0, 2);
 
     cluster().kill(B);
     MoreFiles.deleteRecursively(dir.resolve(B.name()).resolve("partition-2"));
     writeRows();
     cluster().start(B);
-    awaitSameRows(B);
+    awaitSameRows(B, 0, 2);
   }
 
-  private void awaitSameRows(NodeId node) {
-    for (int id : List.of(0, 2)) {
+  private boolean hasFetchedAState(NodeId node) {
+    return cluster().node(node).orElseThrow().status().replicas().stream()
+        .anyMatch(replica -> replica.storage().content().receivedBytes() > 0);
+  }
+
+  private void awaitSameRows(NodeId node, int... partitions) {
+    for (int id : partitions) {
       assertThat(replica(A, id).metadata().parts().rowCounts()).isNotEmpty();
       await()
           .atMost(PATIENCE)

@@ -36,7 +36,7 @@ public final class SqlServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
 
   /** Enough for the deepest statement that the parser accepts. Unused pages cost no memory. */
-  private static final long STACK_BYTES = 8 << 20;
+  public static final long STACK_BYTES = 8 << 20;
 
   /** Room for connections that log in, cancel, or are told that there are too many. */
   private static final int SPARE_CONNECTIONS = 128;

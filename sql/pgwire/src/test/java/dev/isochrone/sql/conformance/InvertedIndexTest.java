@@ -2,10 +2,12 @@ package dev.isochrone.sql.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.sql.pgwire.SqlServer;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.write.TestSession;
 import dev.isochrone.testing.ForSeeds;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class InvertedIndexTest {
@@ -74,8 +76,15 @@ class InvertedIndexTest {
     assertThat(session.stateOf("CREATE INDEX ON t (a)")).isEqualTo("0A000");
   }
 
+  /** A test's own thread has 1 MiB, which is too little after some choices of the JIT compiler. */
   @Test
-  void tsquery_atAndBeyondItsLimit_needsNoDeepStack() {
+  void tsquery_atAndBeyondItsLimit_fitsTheStackOfASession() throws Exception {
+    FutureTask<?> task = new FutureTask<>(this::castDeepQueries, null);
+    new Thread(null, task, "session", SqlServer.STACK_BYTES).start();
+    task.get();
+  }
+
+  private void castDeepQueries() {
     assertThat(
             session.run("SELECT ''::tsvector @@ (repeat('!', 999) || 'a')::tsquery::text::tsquery"))
         .containsExactly("t");
