@@ -20,11 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.LongBinaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,14 @@ class ShortStatementsTest {
           each.applyAsLong(messages, other.messages),
           each.applyAsLong(logEntries, other.logEntries));
     }
+
+    void assertWithin(Counts budget) {
+      assertThat(combine(budget, Math::max)).isEqualTo(budget);
+    }
+  }
+
+  private interface Check {
+    void run(Sql atLeader, Sql atFollower) throws Exception;
   }
 
   private interface Request {
@@ -89,35 +98,43 @@ class ShortStatementsTest {
   void pageAndOrder_atLeaderAndFollower_keepTheirBudgets(int partitions, @TempDir Path dir)
       throws Exception {
     var zones = new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-    try (Cluster cluster = new Cluster(dir, zones, partitions, UnaryOperator.identity());
-        Sql atLeader = connect(cluster, /* isLeader= */ true);
-        Sql atFollower = connect(cluster, /* isLeader= */ false)) {
-      atLeader.run("BEGIN", SHOP, "COMMIT");
-      Request write = n -> atLeader.run("UPDATE products SET price = price + 1 WHERE id = " + n);
-      awaitBudget(
-          () -> count(cluster, write, n -> showPage(atLeader, n), MEDIAN),
-          new Counts(0, 3, 12, 4, 0, 0));
-      awaitBudget(
-          () -> count(cluster, n -> {}, n -> showPage(atFollower, n), MEDIAN),
-          new Counts(0, 3, 12, 4, 4, 0));
-      // After a write, a query finds the follower behind, and asks the leader a second time. The
-      // node then skips its follower for 100 ms, so only a slow machine pays that in each page.
-      awaitBudget(
-          () -> count(cluster, write, n -> showPage(atFollower, n), MEDIAN),
-          new Counts(0, 3, 12, 5, 5, 0));
-      for (Sql sql : List.of(atLeader, atFollower)) {
-        boolean isRemote = sql.equals(atFollower);
-        awaitBudget(
-            () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n), LEAST),
-            new Counts(0, 0, 2, 1, isRemote ? 4 : 0, 1));
+    try (Cluster cluster = new Cluster(dir, zones, partitions, UnaryOperator.identity())) {
+      try (Sql sql = connect(cluster, /* isLeader= */ true)) {
+        sql.run("BEGIN", SHOP, "COMMIT");
       }
-      assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
-      assertThat(kibibytes(atLeader, n -> placeOrder(atLeader, n))).isLessThan(380);
-      checkFreshness(atFollower, atLeader);
-      checkErrors(atFollower, atLeader);
-      checkSmallDdl(cluster, atFollower);
+      checkPages(cluster);
+      checkOrders(cluster);
+      try (Sql atLeader = connect(cluster, /* isLeader= */ true);
+          Sql atFollower = connect(cluster, /* isLeader= */ false)) {
+        checkFreshness(atFollower, atLeader);
+        checkErrors(atFollower, atLeader);
+        checkSmallDdl(cluster, atFollower);
+      }
       checkPuts(cluster);
     }
+  }
+
+  private static void checkPages(Cluster cluster) {
+    awaitWithSessions(cluster, (atLeader, atFollower) -> {
+      count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atLeader, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 4, 0, 0));
+      assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
+    });
+    awaitWithSessions(cluster, (_, atFollower) ->
+      count(cluster, n -> {}, n -> showPage(atFollower, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 4, 4, 0)));
+    // After a write, a query finds the follower behind, and asks the leader a second time. The
+    // node then skips its follower for 100 ms, so only a slow machine pays that in each page.
+    awaitWithSessions(cluster, (atLeader, atFollower) ->
+      count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atFollower, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 5, 5, 0)));
+  }
+
+  private static void checkOrders(Cluster cluster) {
+    awaitWithSessions(cluster, (atLeader, _) -> {
+      Request order = n -> placeOrder(atLeader, 30 + n);
+      count(cluster, n -> {}, order, LEAST).assertWithin(new Counts(0, 0, 2, 1, 0, 1));
+      assertThat(kibibytes(atLeader, order)).isLessThan(380);
+    });
+    awaitWithSessions(cluster, (_, atFollower) ->
+      count(cluster, n -> {}, n -> placeOrder(atFollower, 30 + n), LEAST).assertWithin(new Counts(0, 0, 2, 1, 4, 1)));
   }
 
   /** A follower may lack the last write. Within a transaction, its queries can't travel. */
@@ -159,7 +176,7 @@ class ShortStatementsTest {
     cluster.run(EU, "table create carts --key id:int64 --pinned eu-west", any -> {}).requireDone();
     try (IsochroneClient client = cluster.connect(EU)) {
       Request put = n -> client.table("carts").put(n + "", Document.of(Map.of("items", n)));
-      awaitBudget(() -> count(cluster, n -> {}, put, MEDIAN), new Counts(0, 0, 0, 0, 0, 1));
+      awaitBudget(() -> count(cluster, n -> {}, put, MEDIAN).assertWithin(new Counts(0, 0, 0, 0, 0, 1)));
     }
   }
 
@@ -185,6 +202,10 @@ class ShortStatementsTest {
       least = Math.min(least, threads.getThreadAllocatedBytes(thread) - before);
     }
     return least >> 10;
+  }
+
+  private static void raisePrice(Sql sql, int n) throws SQLException {
+    sql.run("UPDATE products SET price = price + 1 WHERE id = " + n);
   }
 
   private static void showPage(Sql sql, int n) throws SQLException {
@@ -222,10 +243,9 @@ class ShortStatementsTest {
 
   private static Sql connect(Cluster cluster, boolean isLeader) throws SQLException {
     NodeId node =
-        cluster.servers().nodes().stream()
+        Cluster.eagerly().until(() -> cluster.servers().nodes().stream()
             .filter(id -> replicaOf(cluster, id).isLeader() == isLeader)
-            .findFirst()
-            .orElseThrow();
+            .findFirst(), Optional::isPresent).orElseThrow();
     return Sql.connect(cluster.servers().sqlAddress(node), "user=postgres&preferQueryMode=simple");
   }
 
@@ -234,11 +254,18 @@ class ShortStatementsTest {
   }
 
   /** For some seconds after an election, each lock confirms its leader. */
-  private static void awaitBudget(Callable<Counts> count, Counts budget) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .pollInSameThread()
-        .untilAsserted(() -> assertThat(count.call().combine(budget, Math::max)).isEqualTo(budget));
+  private static void awaitBudget(ThrowingRunnable check) {
+    await().atMost(Duration.ofSeconds(30)).pollInSameThread().untilAsserted(check);
+  }
+
+  /** Each attempt connects anew, because a busy machine can cause an election at any time. */
+  private static void awaitWithSessions(Cluster cluster, Check check) {
+    awaitBudget(() -> {
+      try (Sql atLeader = connect(cluster, /* isLeader= */ true);
+          Sql atFollower = connect(cluster, /* isLeader= */ false)) {
+        check.run(atLeader, atFollower);
+      }
+    });
   }
 
   private static Counts count(Cluster cluster, Request before, Request counted, int rank)
