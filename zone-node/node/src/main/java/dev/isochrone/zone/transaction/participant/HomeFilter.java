@@ -34,16 +34,19 @@ final class HomeFilter {
       return key -> true;
     }
     RowCursor.Filter exact = key -> regions.contains(routes.locate(key).home().region());
-    if (!dependsOnlyOnFirstName(routes.directory(), table)) {
-      return exact;
-    }
-    // The home depends only on the region name in the key's first component. Locating a row takes
-    // several keyed hashes, so only the first row with each name is located.
+    return dependsOnlyOnFirstName(routes.directory(), table) ? byFirstName(exact) : exact;
+  }
+
+  /**
+   * Asks {@code exact} only for the first key with each region name in its first component, because
+   * locating a row takes several keyed hashes.
+   */
+  static RowCursor.Filter byFirstName(RowCursor.Filter exact) {
     record Name(Bytes encoded, boolean isAtHome) {}
     List<Name> names = new ArrayList<>();
     return key -> {
       byte[] bytes = key.bytes().shared();
-      int from = key.tupleOffset();
+      int from = key.tupleOffset() + (key.isChunk() ? 1 : 0); // A chunk's mark comes first.
       for (Name name : names) {
         int length = name.encoded().length();
         if (Arrays.equals(
