@@ -115,26 +115,40 @@ class ShortStatementsTest {
   }
 
   private static void checkPages(Cluster cluster) {
-    awaitWithSessions(cluster, (atLeader, atFollower) -> {
-      count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atLeader, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 4, 0, 0));
-      assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
-    });
-    awaitWithSessions(cluster, (_, atFollower) ->
-      count(cluster, n -> {}, n -> showPage(atFollower, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 4, 4, 0)));
+    awaitWithSessions(
+        cluster,
+        (atLeader, atFollower) -> {
+          count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atLeader, n), MEDIAN)
+              .assertWithin(new Counts(0, 3, 12, 4, 0, 0));
+          assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
+        });
+    awaitWithSessions(
+        cluster,
+        (_, atFollower) ->
+            count(cluster, n -> {}, n -> showPage(atFollower, n), MEDIAN)
+                .assertWithin(new Counts(0, 3, 12, 4, 4, 0)));
     // After a write, a query finds the follower behind, and asks the leader a second time. The
     // node then skips its follower for 100 ms, so only a slow machine pays that in each page.
-    awaitWithSessions(cluster, (atLeader, atFollower) ->
-      count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atFollower, n), MEDIAN).assertWithin(new Counts(0, 3, 12, 5, 5, 0)));
+    awaitWithSessions(
+        cluster,
+        (atLeader, atFollower) ->
+            count(cluster, n -> raisePrice(atLeader, n), n -> showPage(atFollower, n), MEDIAN)
+                .assertWithin(new Counts(0, 3, 12, 5, 5, 0)));
   }
 
   private static void checkOrders(Cluster cluster) {
-    awaitWithSessions(cluster, (atLeader, _) -> {
-      Request order = n -> placeOrder(atLeader, 30 + n);
-      count(cluster, n -> {}, order, LEAST).assertWithin(new Counts(0, 0, 2, 1, 0, 1));
-      assertThat(kibibytes(atLeader, order)).isLessThan(380);
-    });
-    awaitWithSessions(cluster, (_, atFollower) ->
-      count(cluster, n -> {}, n -> placeOrder(atFollower, 30 + n), LEAST).assertWithin(new Counts(0, 0, 2, 1, 4, 1)));
+    awaitWithSessions(
+        cluster,
+        (atLeader, _) -> {
+          Request order = n -> placeOrder(atLeader, 30 + n);
+          count(cluster, n -> {}, order, LEAST).assertWithin(new Counts(0, 0, 2, 1, 0, 1));
+          assertThat(kibibytes(atLeader, order)).isLessThan(380);
+        });
+    awaitWithSessions(
+        cluster,
+        (_, atFollower) ->
+            count(cluster, n -> {}, n -> placeOrder(atFollower, 30 + n), LEAST)
+                .assertWithin(new Counts(0, 0, 2, 1, 4, 1)));
   }
 
   /** A follower may lack the last write. Within a transaction, its queries can't travel. */
@@ -176,7 +190,8 @@ class ShortStatementsTest {
     cluster.run(EU, "table create carts --key id:int64 --pinned eu-west", any -> {}).requireDone();
     try (IsochroneClient client = cluster.connect(EU)) {
       Request put = n -> client.table("carts").put(n + "", Document.of(Map.of("items", n)));
-      awaitBudget(() -> count(cluster, n -> {}, put, MEDIAN).assertWithin(new Counts(0, 0, 0, 0, 0, 1)));
+      awaitBudget(
+          () -> count(cluster, n -> {}, put, MEDIAN).assertWithin(new Counts(0, 0, 0, 0, 0, 1)));
     }
   }
 
@@ -243,9 +258,14 @@ class ShortStatementsTest {
 
   private static Sql connect(Cluster cluster, boolean isLeader) throws SQLException {
     NodeId node =
-        Cluster.eagerly().until(() -> cluster.servers().nodes().stream()
-            .filter(id -> replicaOf(cluster, id).isLeader() == isLeader)
-            .findFirst(), Optional::isPresent).orElseThrow();
+        Cluster.eagerly()
+            .until(
+                () ->
+                    cluster.servers().nodes().stream()
+                        .filter(id -> replicaOf(cluster, id).isLeader() == isLeader)
+                        .findFirst(),
+                Optional::isPresent)
+            .orElseThrow();
     return Sql.connect(cluster.servers().sqlAddress(node), "user=postgres&preferQueryMode=simple");
   }
 
