@@ -3,6 +3,8 @@ package dev.isochrone.zone.gateway.grpc;
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.access.Target;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -37,7 +39,13 @@ import java.util.function.Supplier;
  * isochrone.internal.v1.Forwarding}. Thread-safe; never blocks.
  */
 public final class GrpcRequestForwarder implements RequestForwarder {
+  private static final Refusal LEADER_CHANGED =
+      Refusal.later(
+          RefusalCode.NO_LEADER,
+          "the partition's leader has just changed; send the request again",
+          Duration.ofMillis(50));
 
+  private final NodeId self;
   private final Allowance writes;
   private final OperationClients<ForwardedOperations> clients;
   private final PartitionLeaders leaders;
@@ -54,8 +62,9 @@ public final class GrpcRequestForwarder implements RequestForwarder {
       Channels channels,
       RegionWatch regions,
       long writeBytesMax) {
+    this.self = gateway.node();
     this.writes = new Allowance(writeBytesMax, "too many writes wait for other nodes");
-    this.leaders = new PartitionLeaders(directory, gateway.node(), regions);
+    this.leaders = new PartitionLeaders(directory, self, regions);
     this.clients =
         OperationClients.forInternalPorts(channels, ForwardingGatewayWire.toProto(gateway));
   }
@@ -96,10 +105,22 @@ public final class GrpcRequestForwarder implements RequestForwarder {
       Target target,
       TimeLimit deadline,
       LeaderCall.Attempt<OperationClient<ForwardedOperations>, T> attempt) {
-    return leaders.call(
-        target,
-        deadline,
-        (node, onOutcome) -> attempt.send(clients.to(node.internal()), onOutcome));
+    return leaders
+        .<T>call(
+            target,
+            deadline,
+            (node, onOutcome) -> attempt.send(clients.to(node.internal()), onOutcome))
+        .thenApply(outcome -> namesSelf(outcome) ? Outcome.refused(LEADER_CHANGED) : outcome);
+  }
+
+  /**
+   * Whether the other replicas name this node as the leader, which they do if it was elected while
+   * the request was under way. The caller must not be redirected to the node that it has asked.
+   */
+  private boolean namesSelf(Outcome<?> outcome) {
+    return outcome instanceof Outcome.Refused<?>(Refusal refusal)
+        && refusal.code() == RefusalCode.NOT_LEADER
+        && refusal.endpoint().map(Endpoint::node).filter(self::equals).isPresent();
   }
 
   private record WriteReply(Consumer<Outcome<WriteAnswer>> answer, RequestId requestId)

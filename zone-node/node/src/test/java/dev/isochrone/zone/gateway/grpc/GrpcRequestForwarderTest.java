@@ -11,6 +11,7 @@ import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.RefusalKind;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Outcome;
@@ -26,6 +27,7 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
+import dev.isochrone.wire.RefusalWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
@@ -58,7 +60,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Forwards requests to a leader that sends invalid answers. */
+/** Forwards requests to a leader that sends invalid or unusual answers. */
 @Timeout(120)
 class GrpcRequestForwarderTest {
   private static final Target TARGET = new Target(TwoRegions.EU, 0);
@@ -178,6 +180,23 @@ class GrpcRequestForwarderTest {
     leaderAnswer = to -> refused(to, /* kind= */ 77);
     assertThat(refusal(write(Duration.ofSeconds(20))).code())
         .isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+  }
+
+  /** This node has become the leader since it decided to forward the request. */
+  @Test
+  void forward_redirectedBackToThisNode_mayBeRetried() throws Exception {
+    Refusal redirect =
+        Refusal.notLeader(
+            TwoRegions.EU, Optional.of(new Endpoint(TwoRegions.SELF, "127.0.0.1", 1)));
+    leaderAnswer =
+        to ->
+            Unreadable.message(
+                OperationAnswer.newBuilder()
+                    .setId(to.getId())
+                    .setRefused(RefusalWire.toProto(redirect, "")));
+
+    assertThat(refusal(write(Duration.ofSeconds(20))).code()).isEqualTo(RefusalCode.NO_LEADER);
+    assertThat(refusal(read(Duration.ofSeconds(20))).code()).isEqualTo(RefusalCode.NO_LEADER);
   }
 
   @Tag("ci")
