@@ -103,11 +103,20 @@ final class AnyServerCall<Q, A, V> {
     return refusals.contains(RefusalCode.NOT_READY) || refusals.contains(RefusalCode.NOT_LEADER);
   }
 
-  /** Whether a server found no leader, or a former one. Call it after the result. */
-  boolean wasLeaderMissing() {
-    return refusals.contains(RefusalCode.NO_LEADER)
-        || refusals.contains(RefusalCode.NOT_LEADER)
-        || refusals.contains(RefusalCode.NOT_CONFIRMED);
+  /**
+   * Whether an election explains the refusal that has ended this call, and the request may be sent
+   * again. That is so if a server found no leader, or a former one. It is also so if the request is
+   * idempotent, and a leader has lost its role before it knew the outcome.
+   */
+  boolean mayRepeatAfterElection(Refusal last) {
+    return switch (last.kind()) {
+      case LATER, ELSEWHERE ->
+          refusals.contains(RefusalCode.NO_LEADER)
+              || refusals.contains(RefusalCode.NOT_LEADER)
+              || refusals.contains(RefusalCode.NOT_CONFIRMED);
+      case UNKNOWN -> isRepeatable && refusals.contains(RefusalCode.OUTCOME_UNKNOWN);
+      case READ_AGAIN, NEVER -> false;
+    };
   }
 
   /**

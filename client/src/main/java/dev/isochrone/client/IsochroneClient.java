@@ -417,9 +417,8 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /**
-   * Repeats a call during an election. It sends the call again if the refusal allows another
-   * attempt ({@code LATER} or {@code ELSEWHERE}), and one of the servers has found no leader, or
-   * only a former one.
+   * Repeats a call during an election. If an attempt has an unknown outcome and no leader answers
+   * the later ones, the call fails with {@code OUTCOME_UNKNOWN}.
    *
    * <p>Attempts begin only in the first half of the timeout. The other half is for the last
    * attempt, whose outcome would be unknown if the deadline ended it.
@@ -432,15 +431,19 @@ public final class IsochroneClient implements AutoCloseable {
       throws RefusedException {
     TimeLimit deadline = newDeadline();
     TimeLimit lastAttempt = TimeLimit.in(deadline.remaining().dividedBy(2), deadline.ticker());
+    Optional<RefusedException> unknown = Optional.empty();
     while (true) {
       AnyServerCall<Q, A, V> call = failoverCall(method, request, parser, deadline);
       try {
         return answerOf(send.apply(call));
       } catch (RefusedException e) {
         RefusalKind kind = e.refusal().kind();
-        boolean mayPass = kind == RefusalKind.LATER || kind == RefusalKind.ELSEWHERE;
-        if (!mayPass || !call.wasLeaderMissing() || !dispatcher.pause(ELECTION_POLL, lastAttempt)) {
-          throw e;
+        if (kind == RefusalKind.UNKNOWN) {
+          unknown = Optional.of(e);
+        }
+        if (!call.mayRepeatAfterElection(e.refusal())
+            || !dispatcher.pause(ELECTION_POLL, lastAttempt)) {
+          throw kind == RefusalKind.LATER || kind == RefusalKind.ELSEWHERE ? unknown.orElse(e) : e;
         }
       }
     }

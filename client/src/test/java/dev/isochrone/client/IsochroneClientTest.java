@@ -388,6 +388,28 @@ class IsochroneClientTest {
     }
   }
 
+  @Test
+  void undropTable_idempotentWithUnknownOutcome_isRepeated() throws Exception {
+    refuseUndrops(RefusalCode.OUTCOME_UNKNOWN);
+    refuseUndrops(RefusalCode.NO_SUCH_TABLE);
+    try (IsochroneClient client = connect(cluster.config())) {
+      TableSpec cities = client.findTable(TableName.parse("cities"));
+
+      assertRefused(RefusalCode.NO_SUCH_TABLE, () -> client.schema().undropTable(cities));
+    }
+  }
+
+  /** The last refusal would tell the caller that nothing has happened. */
+  @Test
+  void undropTable_noAnswerAfterUnknownOutcome_staysUnknown() throws Exception {
+    refuseUndrops(RefusalCode.OUTCOME_UNKNOWN);
+    try (IsochroneClient client = connect(cluster.config())) {
+      TableSpec cities = client.findTable(TableName.parse("cities"));
+
+      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.schema().undropTable(cities));
+    }
+  }
+
   private void refuseUndrops(RefusalCode code) {
     for (String node : List.of("eu-1", "eu-2", "eu-3", "us-1", "us-2")) {
       cluster.node(node).undropRefusals.add(Refusal.of(code, "as the test says"));
