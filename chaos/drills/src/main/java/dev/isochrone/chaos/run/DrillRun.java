@@ -194,13 +194,7 @@ public final class DrillRun {
     long from = enterPhase(Phase.Kind.FAULTS, drill.roundDuration().multipliedBy(drill.rounds()));
     try (Nemesis nemesis =
         new Nemesis(
-            params,
-            regions,
-            observer,
-            workloads,
-            recorder,
-            provenance.seed(),
-            this::addCheckResult)) {
+            params, regions, observer, workloads, recorder, provenance, this::addCheckResult)) {
       for (int round = 0; round < drill.rounds() && !params.stopSignal().isRequested(); round++) {
         if (round > 0) {
           awaitKilledServers();

@@ -1,6 +1,8 @@
 package dev.isochrone.chaos.run;
 
 import com.google.common.io.Closer;
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.chaos.recording.Recorder;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.scenario.Fault;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Injects a drill's faults into a cluster and removes them; the name is that of Jepsen's fault
@@ -28,6 +31,7 @@ import java.util.function.Consumer;
  */
 final class Nemesis implements AutoCloseable {
   private static final Duration RESTART_MAX = Duration.ofMinutes(2);
+  private static final Duration ANSWERS_MAX = Duration.ofMinutes(1);
   private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
 
   /** Removes a fault. */
@@ -42,6 +46,7 @@ final class Nemesis implements AutoCloseable {
   private final ClusterObserver observer;
   private final ClusterRoles roles;
   private final Recorder recorder;
+  private final Supplier<History> history;
   private final WorkloadGroup workloads;
   private final DiskFaults diskFaults;
   private final ClusterChanges changes;
@@ -60,16 +65,17 @@ final class Nemesis implements AutoCloseable {
       ClusterObserver observer,
       WorkloadGroup workloads,
       Recorder recorder,
-      long seed,
+      Provenance provenance,
       Consumer<CheckResult> checkResults) {
     this.params = params;
     this.deployment = params.deployment();
     this.observer = observer;
     this.roles = new ClusterRoles(deployment, regions, observer, params.ticker());
     this.recorder = recorder;
+    this.history = () -> recorder.history(provenance);
     this.workloads = workloads;
     this.diskFaults = new DiskFaults(deployment, checkResults);
-    this.stepKills = new StepKills(params, regions, recorder, seed, checkResults);
+    this.stepKills = new StepKills(params, regions, recorder, provenance.seed(), checkResults);
     this.changes = new ClusterChanges(params, observer, workloads, stepKills, checkResults);
     this.homes = new HomeChanges(params, regions, workloads, stepKills, checkResults);
   }
@@ -172,8 +178,25 @@ final class Nemesis implements AutoCloseable {
         workloads.setIntensity(increaseLoad.factor());
         yield () -> workloads.setIntensity(1);
       }
+      case Fault.AwaitAnswers _ -> {
+        awaitAnswers();
+        yield () -> {};
+      }
       default -> throw new AssertionError(fault);
     };
+  }
+
+  /** If an answer takes too long, the drill goes on, and its checks report the wait. */
+  private void awaitAnswers() throws InterruptedException {
+    long fromNanos = params.ticker().nanos();
+    TimeLimit deadline = params.deadline(ANSWERS_MAX);
+    var _ =
+        params
+            .stopSignal()
+            .await(
+                deadline,
+                STATUS_INTERVAL,
+                () -> workloads.findWaiting(new WaitTimeChecker(history.get(), fromNanos)));
   }
 
   /**

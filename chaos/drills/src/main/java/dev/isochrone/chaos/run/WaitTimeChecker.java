@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -93,6 +95,27 @@ public final class WaitTimeChecker {
         .mapToLong(WaitTimeChecker::longestWaitNanos)
         .max()
         .orElse(0);
+  }
+
+  /**
+   * Finds clients that still wait: no request that they sent from {@code faultsFromNanos} on has an
+   * answer. Each kind of request, if the workload has kinds, counts by itself in each region.
+   */
+  Optional<String> findWaiting(String workload, List<String> kinds) {
+    for (String region : regions()) {
+      Map<String, Boolean> hasAnswer = new TreeMap<>();
+      for (Operation request : requestsOf(workload, region).operations()) {
+        hasAnswer.merge(
+            kinds.isEmpty() ? workload : request.key(),
+            request.isAnswered() && request.invokedNanos() >= faultsFromNanos,
+            Boolean::logicalOr);
+      }
+      hasAnswer.values().removeIf(Boolean::booleanValue);
+      if (!hasAnswer.isEmpty()) {
+        return Optional.of(String.join(", ", hasAnswer.keySet()) + " in " + region);
+      }
+    }
+    return Optional.empty();
   }
 
   private History requestsOf(String workload, String region) {

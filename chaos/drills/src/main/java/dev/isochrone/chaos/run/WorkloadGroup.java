@@ -11,6 +11,7 @@ import dev.isochrone.placement.RegionEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Starts, stops and checks all workloads of a drill together. Not thread-safe. */
 public final class WorkloadGroup implements AutoCloseable {
@@ -74,6 +75,13 @@ public final class WorkloadGroup implements AutoCloseable {
         .filter(workload -> workload.name().equals(name))
         .flatMap(workload -> workload.kinds().stream())
         .toList();
+  }
+
+  /** Finds clients of any workload that still wait for an answer. */
+  Optional<String> findWaiting(WaitTimeChecker waits) {
+    return workloads.stream()
+        .flatMap(workload -> waits.findWaiting(workload.name(), workload.kinds()).stream())
+        .findFirst();
   }
 
   public void stop() throws InterruptedException {

@@ -249,6 +249,12 @@ public sealed interface Fault {
     }
   }
 
+  /**
+   * The round waits until the clients of each region get answers again. This keeps a slow recovery
+   * from running into the next fault, where both would count as one time without answers.
+   */
+  record AwaitAnswers() implements Fault {}
+
   /** Returns how many regions the cluster must have. */
   default int requiredRegions() {
     int ofPeers = this instanceof OfNetwork fault ? fault.peers().requiredRegions() : 1;
@@ -273,6 +279,7 @@ public sealed interface Fault {
     return this instanceof ChangeCluster
         || this instanceof ChangeHomes
         || this instanceof RestartInTurn
+        || this instanceof AwaitAnswers
         || this instanceof KillAtSteps;
   }
 

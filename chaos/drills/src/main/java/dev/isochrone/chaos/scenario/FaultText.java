@@ -72,6 +72,7 @@ final class FaultText {
           new Syntax(
               "move clock of (.+) (\\w+) (ahead|behind)",
               matcher -> setClock(matcher.group(1), matcher.group(2), matcher.group(3))),
+          new Syntax("wait for answers", matcher -> new Fault.AwaitAnswers()),
           new Syntax("pause (.+)", matcher -> new Fault.Pause(servers(matcher, 1))),
           new Syntax(
               "press (\\d{1,2}) times",
@@ -112,7 +113,7 @@ final class FaultText {
             + "' is not a fault; use 'kill leader of A', 'kill at every step of a copy', 'unplug leader of A', 'pause leader of A', 'empty"
             + " disk of follower of A', 'lose logs of follower of A', 'revert disk of follower of A', 'replace"
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
-            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A', 'fail over A to B', 'fail back A', 'split A', 'merge A', 'use leases of 4s', 'use automatic failover', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
+            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A', 'fail over A to B', 'fail back A', 'split A', 'merge A', 'use leases of 4s', 'use automatic failover', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'wait for answers', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
             + " B to 250KB/s', 'slice A from B into 64B every 100us' or 'reset A from B after 2s';"
             + " those from 'refuse' on may end with 'one way'");
   }
@@ -153,6 +154,7 @@ final class FaultText {
             + (setClock.ahead().isNegative() ? " behind" : " ahead");
       }
       case Fault.Pause pause -> "pause " + pause.targets();
+      case Fault.AwaitAnswers _ -> "wait for answers";
       case Fault.IncreaseLoad increaseLoad -> "press " + increaseLoad.factor() + " times";
       case Fault.RejectConnections rejectConnections ->
           "refuse "

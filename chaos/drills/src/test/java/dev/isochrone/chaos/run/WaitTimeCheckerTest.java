@@ -29,6 +29,10 @@ class WaitTimeCheckerTest {
   private final List<Operation> operations = new ArrayList<>();
 
   private void addAnswered(String region, Action action, long atSeconds) {
+    addAnswered(region, "registers/1", action, atSeconds);
+  }
+
+  private void addAnswered(String region, String key, Action action, long atSeconds) {
     Answer answer =
         action.isRead()
             ? new Answer.ReadResult(List.of(), OptionalLong.empty())
@@ -37,20 +41,24 @@ class WaitTimeCheckerTest {
         new Operation(
             operations.size(),
             new Client(1, "", region),
-            "registers/1",
+            key,
             action,
             atSeconds * SECOND,
             new OperationOutcome.Ok(atSeconds * SECOND + 1, answer)));
   }
 
-  private Map<String, Boolean> check(int limitSeconds) {
+  private WaitTimeChecker checker() {
     History history = new History(new Provenance("x", 1, "x"), operations, List.of());
-    return new WaitTimeChecker(history, FAULTS_FROM)
-        .check(new TreeMap<>(Map.of("registers", Duration.ofSeconds(limitSeconds)))).stream()
-            .collect(
-                Collectors.toMap(
-                    CheckResult::name,
-                    checkResult -> checkResult.verdict() instanceof Verdict.Passed));
+    return new WaitTimeChecker(history, FAULTS_FROM);
+  }
+
+  private Map<String, Boolean> check(int limitSeconds) {
+    return checker()
+        .check(new TreeMap<>(Map.of("registers", Duration.ofSeconds(limitSeconds))))
+        .stream()
+        .collect(
+            Collectors.toMap(
+                CheckResult::name, checkResult -> checkResult.verdict() instanceof Verdict.Passed));
   }
 
   @Test
@@ -65,6 +73,21 @@ class WaitTimeCheckerTest {
     assertThat(check(5)).isEqualTo(Map.of("answered in here", true, "answered in there", false));
     assertThat(check(12))
         .containsEntry("answered in there", true); // 13 s, minus 1 s as before the faults.
+  }
+
+  @Test
+  void findWaiting_oneKindHasOnlyEarlierAnswers_namesItUntilItIsAnswered() {
+    List<String> kinds = List.of("order", "lock");
+    addAnswered("here", "shop/lock", new Action.Write("a"), 9);
+    addAnswered("here", "shop/order", new Action.Write("b"), 11);
+    addAnswered("there", "shop/lock", new Action.Write("c"), 11);
+
+    assertThat(checker().findWaiting("shop", kinds)).contains("shop/lock in here");
+    assertThat(checker().findWaiting("shop", /* kinds= */ List.of())).isEmpty();
+
+    addAnswered("here", "shop/lock", new Action.Write("d"), 12);
+
+    assertThat(checker().findWaiting("shop", kinds)).isEmpty();
   }
 
   @Test
