@@ -98,21 +98,23 @@ public final class WaitTimeChecker {
   }
 
   /**
-   * Finds clients that still wait: no request that they sent from {@code faultsFromNanos} on has an
-   * answer. Each kind of request, if the workload has kinds, counts by itself in each region.
+   * Finds clients that still wait: the last of their requests that has ended has no answer, or was
+   * sent before {@code faultsFromNanos}. Each kind of request, if the workload has kinds, counts by
+   * itself in each region.
    */
   Optional<String> findWaiting(String workload, List<String> kinds) {
     for (String region : regions()) {
-      Map<String, Boolean> hasAnswer = new TreeMap<>();
+      Map<String, Boolean> isWaiting = new TreeMap<>();
       for (Operation request : requestsOf(workload, region).operations()) {
-        hasAnswer.merge(
-            kinds.isEmpty() ? workload : request.key(),
-            request.isAnswered() && request.invokedNanos() >= faultsFromNanos,
-            Boolean::logicalOr);
+        String kind = kinds.isEmpty() ? workload : request.key();
+        isWaiting.putIfAbsent(kind, true);
+        if (request.endedNanos().isPresent()) {
+          isWaiting.put(kind, !request.isAnswered() || request.invokedNanos() < faultsFromNanos);
+        }
       }
-      hasAnswer.values().removeIf(Boolean::booleanValue);
-      if (!hasAnswer.isEmpty()) {
-        return Optional.of(String.join(", ", hasAnswer.keySet()) + " in " + region);
+      Optional<String> waiting = isWaiting.keySet().stream().filter(isWaiting::get).findFirst();
+      if (waiting.isPresent()) {
+        return waiting.map(kind -> kind + " in " + region);
       }
     }
     return Optional.empty();

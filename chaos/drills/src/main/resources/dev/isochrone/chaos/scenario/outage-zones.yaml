@@ -9,7 +9,7 @@ faults:
   - for 70s, use automatic failover
   - for 70s, slow A from others by 40ms
   - for 70s, slow B from C by 40ms
-  - after 12s, for 1s, wait for answers
+  - after 14s, for 1s, wait for answers
   - after 15s, for 32s, kill A
   - after 15s, for 55s, kill leader of B and leader of C
   - after 48s, for 1s, fail back A

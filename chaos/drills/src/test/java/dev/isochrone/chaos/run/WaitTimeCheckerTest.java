@@ -91,6 +91,22 @@ class WaitTimeCheckerTest {
   }
 
   @Test
+  void findWaiting_lastRequestIsRefused_namesIt() {
+    addAnswered("here", new Action.Write("a"), 11);
+    operations.add(
+        new Operation(
+            operations.size(),
+            new Client(1, "", "here"),
+            "registers/1",
+            new Action.Write("b"),
+            12 * SECOND,
+            new OperationOutcome.Failed(13 * SECOND, "NOT_READY")));
+
+    assertThat(checker().findWaiting("registers", /* kinds= */ List.of()))
+        .contains("registers in here");
+  }
+
+  @Test
   void check_readsOfAnyReplica_doNotEndAGap() {
     addAnswered("here", new Action.Write("a"), 0);
     for (int second = 1; second < 30; second++) {
