@@ -301,7 +301,8 @@ class ShortStatementsTest {
         ranked(runs, Counts::plans, rank),
         ranked(runs, Counts::scans, rank),
         ranked(runs, Counts::rowGets, rank),
-        ranked(runs, Counts::confirmations, rank),
+        // A leader asks the second follower, too, whenever the first one is slow.
+        ranked(runs, Counts::confirmations, LEAST),
         ranked(runs, Counts::messages, rank),
         ranked(runs, Counts::logEntries, rank));
   }
