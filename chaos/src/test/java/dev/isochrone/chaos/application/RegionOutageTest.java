@@ -182,7 +182,8 @@ class RegionOutageTest {
       run.accept("put pays 1 {} --write-concern all");
 
       three.restart(ASIA);
-      patiently().until(() -> refusalOfFailback(three).contains("behind eu-west"));
+      patiently()
+          .untilAsserted(() -> assertThat(refusalOfFailback(three)).contains("behind eu-west"));
       run.accept("put pays 2 {} --write-concern all");
       run.accept("replication resume" + link);
       run.accept("region failback ap-south");

@@ -143,8 +143,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
       Optional<String> obstacle =
           findObstacle(directory, region, open.getValue(), nodes)
               .map(receiver -> lateWritesMissing(region, receiver))
+              .or(() -> lag)
               .or(() -> findBehind(directory, region, nodes))
-              .or(() -> counts ? findUnresolved(directory, region, nodes) : lag);
+              .or(() -> counts ? findUnresolved(directory, region, nodes) : Optional.empty());
       if (obstacle.isPresent()) {
         waitsFor.put(region, obstacle.get());
       } else if (hasTwoSteps && !counts) {
