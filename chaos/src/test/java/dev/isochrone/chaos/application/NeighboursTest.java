@@ -255,6 +255,26 @@ class NeighboursTest {
     }
   }
 
+  /** A sample takes this table for a small one, like a table whose local copy is behind. */
+  @Test
+  void locality_ofALargeTableWithOnePartitionKey_letsOthersWrite() throws Exception {
+    try (Sql alter = cluster.connectSql(US);
+        Sql slow = cluster.connectSql(EU);
+        Sql other = cluster.connectSql(EU)) {
+      other.run(
+          "CREATE TABLE events (tenant int, id int, PRIMARY KEY (tenant, id)) WITH (partition_key = 'tenant')",
+          "INSERT INTO events SELECT 1, generate_series(1, 10000)");
+      slow.run("BEGIN", "DELETE FROM events WHERE tenant = 1 AND id = 1");
+
+      var state = cluster.startBlocked(alter, "ALTER TABLE events SET (locality = 'by-row')");
+      other.run("SET lock_timeout = '20s'", "INSERT INTO events VALUES (2, 1)");
+      slow.run("COMMIT");
+
+      assertThat(state.get()).isEqualTo("00000");
+      assertThat(other.rows("SELECT count(*) FROM events")).containsExactly("10000");
+    }
+  }
+
   @Test
   void locality_ofAGlobalTableFromItsSecondHome_keepsEachRowOnce() throws Exception {
     try (Sql alter = cluster.connectSql(US);

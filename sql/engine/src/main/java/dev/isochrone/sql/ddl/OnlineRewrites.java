@@ -27,12 +27,12 @@ import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.Batches;
-import dev.isochrone.sql.write.KnownParents;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowProgress;
 import java.util.ArrayList;
@@ -175,7 +175,24 @@ final class OnlineRewrites {
     return Stream.concat(
                 family.stream(), stored.referencesFrom(table).stream().map(Reference::parent))
             .allMatch(this::canFollow)
-        && family.stream().mapToLong(each -> KnownParents.rowsOf(context, each)).sum() >= rowsMin();
+        && isLarge(family);
+  }
+
+  /**
+   * Counts up to {@code rowsMin} rows with strong reads. A sample of the local copy would be
+   * cheaper, but a large table looks small in it if the copy is behind, or if the rows have few
+   * partition keys. The statement would then stop the table's users for the whole rewrite.
+   */
+  private boolean isLarge(List<Table> family) {
+    try (var own =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled)) {
+      TableReader reader = new TableReader(own, context);
+      int missing = rowsMin();
+      for (Table table : family) {
+        missing -= Iterators.advance(reader.scan(table, Guard.NONE), missing);
+      }
+      return missing == 0;
+    }
   }
 
   /**
