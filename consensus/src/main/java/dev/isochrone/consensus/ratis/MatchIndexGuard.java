@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *       sends further ones. So a leader that waits for them to commit before it appends more could
  *       block forever. This interceptor answers a heartbeat with the index of the heartbeat's
  *       previous entry, which implies all entries before it.
+ *   <li>If a heartbeat's previous entry is in this member's state but not in its log, Ratis rejects
+ *       the heartbeat and asks for earlier entries. After many rejections a leader sends nothing
+ *       but heartbeats, so the member would never catch up. This interceptor asks for the entries
+ *       after the committed ones.
  *   <li>A leader that knows nothing about the member starts with its first entry. If that entry is
  *       purged, the leader asks the member to install a state. This interceptor reports what the
  *       member has, and the leader continues from there.
@@ -106,13 +110,9 @@ final class MatchIndexGuard implements ServerInterceptor {
       Map<Long, AppendEntriesRequestProto> heartbeats) {
     AppendEntriesRequestProto heartbeat = heartbeats.remove(reply.getServerReply().getCallId());
     RaftServer.Division division = divisions.find(reply.getServerReply().getRaftGroupId());
-    // During an install, answer a rejected append as if the log ended at the commit index. With a
-    // longer log, the leader would stop repeating its request to install.
-    if (reply.getResult() == AppendResult.INCONSISTENCY
-        && division != null
-        && Divisions.machine(division).isInstalling()) {
-      long next = Math.min(reply.getNextIndex(), reply.getFollowerCommit() + 1);
-      return VoteCalls.asMessage(call, reply.toBuilder().setNextIndex(next).build());
+    if (reply.getResult() == AppendResult.INCONSISTENCY && division != null) {
+      return VoteCalls.asMessage(
+          call, reply.toBuilder().setNextIndex(nextAfterRejection(reply, division)).build());
     } else if (reply.getResult() != AppendResult.SUCCESS || division == null) {
       return answer;
     }
@@ -123,6 +123,19 @@ final class MatchIndexGuard implements ServerInterceptor {
     return flushed == reply.getMatchIndex()
         ? answer
         : VoteCalls.asMessage(call, reply.toBuilder().setMatchIndex(flushed).build());
+  }
+
+  /**
+   * The entry with which the leader should go on. It is never a committed one, because this member
+   * has those. During an install it is the first one after them: with a longer log, the leader
+   * would stop repeating its request to install.
+   */
+  private static long nextAfterRejection(
+      AppendEntriesReplyProto rejection, RaftServer.Division division) {
+    long firstUncommitted = rejection.getFollowerCommit() + 1;
+    return Divisions.machine(division).isInstalling()
+        ? Math.min(rejection.getNextIndex(), firstUncommitted)
+        : Math.max(rejection.getNextIndex(), firstUncommitted);
   }
 
   /**

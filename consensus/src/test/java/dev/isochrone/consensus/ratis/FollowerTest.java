@@ -157,6 +157,28 @@ class FollowerTest {
   }
 
   /**
+   * A leader sends only heartbeats to a member that has failed for a while. If these named an entry
+   * within the member's state, Ratis sent the leader further back, and the member never caught up.
+   */
+  @Test
+  void heartbeat_previousEntryOnlyInTheState_sendsTheLeaderPastIt(@TempDir Path directory)
+      throws Exception {
+    GroupId id = new GroupId(UUID.randomUUID());
+    RecordingStateMachine ahead = new RecordingStateMachine();
+    ahead.onLogEnd(new LogPosition(TERM, 30));
+    try (RatisNode follower = start(directory);
+        Leader leader = new Leader(id, members.get(1), members.get(0))) {
+      follower.join(id, members, new RecordingStateMachine(), singleMemberContext()).close();
+      follower.join(id, members, ahead, singleMemberContext());
+
+      leader.heartbeatAfter(3, 40);
+      assertThat(leader.reply().getNextIndex()).isEqualTo(31);
+      leader.heartbeatAfter(30, 40);
+      assertThat(leader.reply().getMatchIndex()).isEqualTo(30);
+    }
+  }
+
+  /**
    * If the leader's log was purged and the leader had lost track, Ratis fetched a complete state
    * unnecessarily.
    */
