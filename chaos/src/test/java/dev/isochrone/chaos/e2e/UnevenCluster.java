@@ -74,7 +74,22 @@ final class UnevenCluster implements AutoCloseable {
                     .overrides(NodeOverrides.ofSettings(UnevenCluster::comparingOften))));
     assertThat(IntStream.range(0, PARTITIONS).mapToObj(id -> cluster.node(THREE, id)))
         .doesNotHaveDuplicates();
+    cluster.awaitConnections();
     return cluster;
+  }
+
+  /**
+   * Waits until the three nodes have read each other's clocks. A node that has called another one
+   * before that listened connects again only after a pause, and can't relay requests meanwhile.
+   */
+  private void awaitConnections() {
+    List<NodeId> nodes = List.copyOf(cluster.region(THREE).nodes().keySet());
+    for (NodeId id : nodes) {
+      var node = cluster.servers.node(id).orElseThrow();
+      List<NodeId> others = nodes.stream().filter(other -> !other.equals(id)).toList();
+      RunningCluster.await()
+          .until(() -> node.status().around().measured().offsets().keySet().containsAll(others));
+    }
   }
 
   private static ZoneNodeConfig comparingOften(ZoneNodeConfig node) {
