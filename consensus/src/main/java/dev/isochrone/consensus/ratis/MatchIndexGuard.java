@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  *       sends further ones. So a leader that waits for them to commit before it appends more could
  *       block forever. This interceptor answers a heartbeat with the index of the heartbeat's
  *       previous entry, which implies all entries before it.
- *   <li>If a heartbeat's previous entry is in this member's state but not in its log, Ratis rejects
- *       the heartbeat and asks for earlier entries. After many rejections a leader sends nothing
- *       but heartbeats, so the member would never catch up. This interceptor asks for the entries
- *       after the committed ones.
+ *   <li>If a heartbeat's previous entry is in this member's state (Raft's snapshot) but not in its
+ *       log, Ratis rejects the heartbeat and asks for earlier entries. After many rejections a
+ *       leader sends nothing but heartbeats, so the member would never catch up. This interceptor
+ *       asks for the entries after the committed ones.
  *   <li>A leader that knows nothing about the member starts with its first entry. If that entry is
  *       purged, the leader asks the member to install a state. This interceptor reports what the
  *       member has, and the leader continues from there.
@@ -153,7 +153,7 @@ final class MatchIndexGuard implements ServerInterceptor {
    * The answer to a request to install a state if this member needs none, because the leader's log
    * has all entries that it lacks. Null if the member needs a state, or can't tell.
    *
-   * <p>It tells only for a "notification", the request that names the first entry of the leader's
+   * <p>It answers only a "notification", the request that names the first entry of the leader's
    * log. A request during an install, or of another term than the member's, is left to Ratis.
    */
   private @Nullable InstallSnapshotReplyProto alreadyInstalledReply(
