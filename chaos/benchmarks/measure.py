@@ -12,7 +12,7 @@ import sys
 import time
 from pathlib import Path
 
-from lab import build
+from lab import build, steal
 from lab.results import Results
 from lab.workspace import BENCHMARKS, Failure, require, workspace
 from parts import INTRODUCTION, PARTS
@@ -53,7 +53,7 @@ def measure(name: str, directory: Path, launcher: Path, is_trial: bool) -> bool:
     print(f"{name}: measuring since {time.strftime('%T')}", flush=True)
     results = Results(is_trial)
     try:
-        with workspace(directory / "work" / name, launcher) as work:
+        with workspace(directory / "work" / name, launcher) as work, steal.undisturbed():
             PARTS[name].measure(work, results)
         results.save(file)
     except Failure as failure:
