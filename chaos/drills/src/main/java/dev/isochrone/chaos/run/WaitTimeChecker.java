@@ -69,6 +69,7 @@ public final class WaitTimeChecker {
   /**
    * Checks each kind of a workload's requests in each region. Here the longest wait before the
    * faults is not added to the limit, because an outage does not end sooner on a faster machine.
+   * But waits that are over before the faults don't count, such as that for a backup's first copy.
    */
   List<CheckResult> checkKinds(String workload, List<String> kinds, Optional<Duration> limit) {
     var limits =
@@ -80,7 +81,7 @@ public final class WaitTimeChecker {
         History requests =
             requestsOf(workload, region).filter(each -> each.key().equals(workload + "/" + kind));
         if (!requests.operations().isEmpty()) {
-          Verdict verdict = AvailabilityChecker.check(requests, key -> region, limits);
+          Verdict verdict = AvailabilityChecker.check(skipWarmUp(requests), key -> region, limits);
           results.add(new CheckResult(workload, kind + " answered in " + region, verdict));
         }
       }
@@ -118,6 +119,17 @@ public final class WaitTimeChecker {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the requests from the last one on that was answered before the faults. */
+  private History skipWarmUp(History requests) {
+    long from =
+        requests.operations().stream()
+            .filter(each -> each.isAnswered() && each.endedNanos().orElseThrow() < faultsFromNanos)
+            .mapToLong(Operation::invokedNanos)
+            .max()
+            .orElse(Long.MIN_VALUE);
+    return requests.filter(each -> each.invokedNanos() >= from);
   }
 
   private History requestsOf(String workload, String region) {

@@ -4,7 +4,8 @@ about: >-
 loads: [sql-shop, backup]
 # One partition, and zones that return after the failback, leave two cores room for ten servers.
 cluster: {nodes: [1, 3, 3], partitions: 1}
-calibrate: 20s
+# At so few requests, the JVMs need minutes to compile their code. Until then a request takes seconds.
+calibrate: 240s
 faults:
   - for 70s, use automatic failover
   - for 70s, slow A from others by 40ms

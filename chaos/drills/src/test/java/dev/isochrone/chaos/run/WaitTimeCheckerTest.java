@@ -76,6 +76,19 @@ class WaitTimeCheckerTest {
   }
 
   @Test
+  void checkKinds_longWait_countsUnlessItIsOverBeforeTheFaults() {
+    List.of(0, 8, 9, 12).forEach(at -> addAnswered("here", "shop/over", new Action.Write("a"), at));
+    List.of(0, 4, 12).forEach(at -> addAnswered("here", "shop/going", new Action.Write("b"), at));
+
+    assertThat(
+            checker()
+                .checkKinds("shop", List.of("over", "going"), Optional.of(Duration.ofSeconds(5))))
+        .filteredOn(result -> result.verdict() instanceof Verdict.Passed)
+        .extracting(CheckResult::name)
+        .containsExactly("over answered in here");
+  }
+
+  @Test
   void findWaiting_oneKindHasOnlyEarlierAnswers_namesItUntilItIsAnswered() {
     List<String> kinds = List.of("order", "lock");
     addAnswered("here", "shop/lock", new Action.Write("a"), 9);
