@@ -153,8 +153,9 @@ final class MatchIndexGuard implements ServerInterceptor {
    * The answer to a request to install a state if this member needs none, because the leader's log
    * has all entries that it lacks. Null if the member needs a state, or can't tell.
    *
-   * <p>It answers only a "notification", the request that names the first entry of the leader's
-   * log. A request during an install, or of another term than the member's, is left to Ratis.
+   * <p>This method answers only a "notification", the request that names the first entry of the
+   * leader's log. A request during an install, or of another term than the member's, is left to
+   * Ratis.
    */
   private @Nullable InstallSnapshotReplyProto alreadyInstalledReply(
       InstallSnapshotRequestProto install) {

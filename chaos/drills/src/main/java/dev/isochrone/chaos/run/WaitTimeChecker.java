@@ -68,8 +68,8 @@ public final class WaitTimeChecker {
 
   /**
    * Checks each kind of a workload's requests in each region. Here the longest wait before the
-   * faults is not added to the limit, because an outage does not end sooner on a faster machine.
-   * But waits that are over before the faults don't count, such as that for a backup's first copy.
+   * faults is not added to the limit, because an outage does not end sooner on a faster machine. A
+   * wait that has ended before the faults is ignored, such as the wait for a backup's first copy.
    */
   List<CheckResult> checkKinds(String workload, List<String> kinds, Optional<Duration> limit) {
     var limits =
@@ -121,7 +121,7 @@ public final class WaitTimeChecker {
     return Optional.empty();
   }
 
-  /** Returns the requests from the last one on that was answered before the faults. */
+  /** Finds the last request that was answered before the faults, and drops all earlier ones. */
   private History skipWarmUp(History requests) {
     long from =
         requests.operations().stream()

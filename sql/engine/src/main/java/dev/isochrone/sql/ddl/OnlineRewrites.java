@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The statement edits the definitions, and locks the tables only against other DDL.
- *   <li>It creates the replacements. From now on, moves of homes and erasures in these tables wait,
+ *   <li>It creates the replacements. From now on, erasures and moves of homes in these tables wait,
  *       large transactions that write them fail, and a failover ends the statement.
  *   <li>It copies the rows as of one moment, and uploads them.
  *   <li>It catches up in <b>rounds</b>. A round reads from the tables' feeds which rows have
