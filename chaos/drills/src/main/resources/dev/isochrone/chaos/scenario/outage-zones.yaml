@@ -7,7 +7,8 @@ cluster: {nodes: [1, 3, 3], partitions: 1}
 # At so few requests, the JVMs need minutes to compile their code. Until then a request takes seconds.
 calibrate: 240s
 faults:
-  - for 70s, use automatic failover
+  # Turning it off stops advisory locks for 12 s, which must not add to the cost of the zones' return.
+  - for 110s, use automatic failover
   - for 70s, slow A from others by 40ms
   - for 70s, slow B from C by 40ms
   - after 14s, for 1s, wait for answers
