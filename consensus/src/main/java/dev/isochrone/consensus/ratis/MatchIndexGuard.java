@@ -127,8 +127,8 @@ final class MatchIndexGuard implements ServerInterceptor {
 
   /**
    * The entry with which the leader should go on. It is never a committed one, because this member
-   * has those. During an install it is the first one after them: with a longer log, the leader
-   * would stop repeating its request to install.
+   * has those. During an install it is the first one after them. If this member reported more
+   * entries, the leader would stop repeating its request to install.
    */
   private static long nextAfterRejection(
       AppendEntriesReplyProto rejection, RaftServer.Division division) {

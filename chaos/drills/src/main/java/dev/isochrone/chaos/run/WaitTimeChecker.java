@@ -22,8 +22,9 @@ import java.util.TreeSet;
 
 /**
  * Checks how long clients waited for any answer, by workload and region. A wait is a span of time
- * in which no operation was answered. The limit is added to the longest wait before the faults, so
- * that a slow machine does not cause a failure. Ignores reads that any replica may answer. Pure.
+ * in which no operation was answered. A wait may last as long as its workload's limit plus the
+ * longest wait before the faults, so that a slow machine does not cause a failure. Ignores reads
+ * that any replica may answer. Pure.
  *
  * <p>The two other limits of {@code AvailabilityLimits}, for the duration of one operation and for
  * operations without an outcome, are turned off with {@code Long.MAX_VALUE}.

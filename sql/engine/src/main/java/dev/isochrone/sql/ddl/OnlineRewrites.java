@@ -327,7 +327,8 @@ final class OnlineRewrites {
             ? key -> HomeKeys.withHome(key, reader.homesOf(table).all().get(0))
             : key -> key;
     PrivateRows keys = workspace.newRows();
-    // The private rows serve as a set of keys that can spill to disk.
+    // These private rows are only a set of keys that can spill to disk. Writing a delete adds a key
+    // to the set; no row of the table is deleted.
     Consumer<Key> note = key -> keys.write(List.of(Write.delete(asCopied.apply(key))));
     forEachChange(table, moment, change -> note.accept(change.key()));
     for (Reference key : rewriter.placingKey().map(this::storedKey).stream().toList()) {
