@@ -7,7 +7,7 @@ import signal
 from typing import Any
 
 from lab.sql import Database
-from lab.workspace import Workspace, require
+from lab.workspace import Workspace, require, wait_until
 
 # `local up` gives its servers little memory and another collector. These are what the launcher and the configuration give a real node.
 JVM_OPTIONS = (
@@ -29,7 +29,7 @@ class Cluster:
         self.up("--regions", regions, *options)
 
     def up(self, *options: object) -> None:
-        """Starts the servers that are down, and waits until the cluster is healthy."""
+        """Starts the servers that are down, and waits until they answer."""
         self.work.run(self.work.launcher, "local", "up", "--dir", self.path, "--timeout", 900, *options, env=self._settings)
         self.variables = dict(re.findall(r"^export (\w+)='?([^'\n]*)", (self.path / "env").read_text(), re.MULTILINE))
         rows = [line.split() for line in self.local("status").splitlines()]
@@ -43,6 +43,10 @@ class Cluster:
 
     def bench(self, *options: object) -> list[dict[str, Any]]:
         return figures_of(self.isochrone("bench", "--repeat", 1, "--timeout", "60s", "-o", "json", *options))
+
+    def await_health(self) -> None:
+        """Waits until `status` finds no problem, such as a restarted node that is still behind its leader."""
+        wait_until(lambda: self.work.succeeds(self.work.launcher, "status", env=self.variables), "a healthy cluster", 300)
 
     def leader(self) -> str:
         """Returns the node that leads all partitions of a cluster of one region."""

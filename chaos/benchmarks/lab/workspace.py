@@ -73,9 +73,9 @@ class Workspace:
         require(done.returncode == 0, f"{shlex.join(words)} ended with {done.returncode}: {done.stderr[-500:].strip()}")
         return done.stdout.strip()
 
-    def succeeds(self, *command: object) -> bool:
+    def succeeds(self, *command: object, env: Variables = None) -> bool:
         try:
-            self.run(*command)
+            self.run(*command, env=env)
         except Failure:
             return False
         return True

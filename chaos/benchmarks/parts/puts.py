@@ -51,6 +51,7 @@ def measure(work: Workspace, results: Results) -> None:
     for _ in range(RUNS):
         results.add("kill", "isochrone", longest_put_at_kill(cluster, rows))
         cluster.up()
+        cluster.await_health()
 
 
 def longest_put_at_kill(cluster: Cluster, rows: int) -> float:
