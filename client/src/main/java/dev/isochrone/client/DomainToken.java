@@ -15,10 +15,11 @@ import java.util.SortedSet;
 /**
  * The position of a scan or list that reads the residency domains of a table one after another, in
  * the order of their names. The caller gets it as a token with each page, and passes it back for
- * the next one.
+ * the next one. A <b>residency domain</b> is a set of regions that some rows must not leave, so no
+ * node has the rows of all domains.
  *
- * @param ruleVersion the version of the table's home rule when the first page was read. A
- *     relocation changes it
+ * @param ruleVersion the version of the table's home rule when the first page was read. It rises
+ *     during a <b>relocation</b>, which changes the regions that store the table
  * @param inner a node's token within that domain; empty at its beginning
  */
 record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {

@@ -44,8 +44,10 @@ public final class Monitoring {
 
   /**
    * Like {@link IsochroneClient#status}, but smaller. Of the partitions in other regions from which
-   * a replica receives changes, it lists only the slowest of each region, and those that withhold
-   * their freeze because they may have older disks. It counts only the rows of these tables.
+   * a replica receives changes, it lists only the slowest of each region, and those that may have
+   * lost writes, for example because their disks were restored from a snapshot.
+   *
+   * @param counted the only tables whose rows the answers count
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> briefStatus(Collection<TableSpec> counted) {
     return client.status(
@@ -68,7 +70,7 @@ public final class Monitoring {
                 .send(node));
   }
 
-  /** Reads a row eventually from each of its copies. Each answer states the age of that copy. */
+  /** Reads a row from each copy, at the level {@code eventual}. Each answer has its copy's age. */
   public SortedMap<Region, Outcome<ReadAnswer>> readCopies(
       TableName table, Key key, List<RegionCopy> copies) {
     TimeLimit deadline = AnyServerCall.attemptDeadline(client.newDeadline());

@@ -3,18 +3,17 @@ package dev.isochrone.model.table;
 import java.util.List;
 
 /**
- * Recognises the table in which a materialized view keeps its state. The view owns that table, and
- * its key is {@code KEY}.
+ * Recognises materialized views among the directory's tables, which have no flag for that. A view
+ * owns a hidden <b>state table</b> with the running values of its aggregates, such as the sum and
+ * count behind an average. Erasure needs to know, because a view has values from other tables.
  */
 public final class ViewState {
+  /** The key of every state table: one UUID, which names a group of the view's query. */
   public static final List<KeyColumn> KEY = List.of(new KeyColumn("sql_id", KeyType.UUID));
 
   private ViewState() {}
 
-  /**
-   * Whether {@code state} is the table with the state of {@code view}. If so, {@code view} is a
-   * materialized view.
-   */
+  /** Whether {@code view} is a materialized view, and {@code state} is its state table. */
   public static boolean isStateOf(TableSpec state, TableSpec view) {
     return state.attributes().links().isOwnedBy(view.name()) && state.key().equals(KEY);
   }

@@ -22,15 +22,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A backup as it was at one reading of its manifest, the file that lists what the backup has. It
- * tells the <b>moments</b>, the points in time, to which tables can be restored.
+ * A backup as one version of its manifest describes it. The manifest is the file that lists what
+ * the backup has. This record tells the <b>moments</b>, the points in time, to which tables can be
+ * restored.
  *
  * <p>Normally a moment counts only if the backup has the rows of all homes up to it. If eu-west is
  * away from 10:00 on, the moments end at 10:00. The backup saves the later changes of the other
  * homes apart, in a <b>branch</b>. So the view {@link #without} eu-west also has later moments, at
  * which the rows of eu-west are still those of 10:00.
  *
- * @param newest its last catalog: the saved copy of the cluster's directory, users and subjects
+ * <p>A failover takes moments away. If eu-west fails, the regions that take over its rows may have
+ * only parts of its last transactions. So they undo its writes after a time at which they had all
+ * transactions whole, such as 9:59:59. That undoing is a <b>{@link Cut}</b>. If it ends at
+ * 10:00:30, the moments between the two times could show half of a transaction, and don't count.
+ *
+ * @param newest its last catalog: the saved copy of the cluster's directory, users and other
+ *     settings
  * @param timeline the names and definitions of the tables at each moment
  * @param away the regions whose latest rows its moments may lack; see {@link #without}
  */
@@ -47,7 +54,7 @@ public record Backup(
 
   /**
    * Returns a view that also has the moments at which only the latest rows of these regions are
-   * missing. It joins each {@link Branch} that leaves out no other region to its table.
+   * missing. To that end, it adds to the tables each {@link Branch} that lacks only such regions.
    */
   public Backup without(Set<Region> regions) {
     Map<Integer, SavedTable> tables = new TreeMap<>(manifest.tables());
@@ -102,13 +109,12 @@ public record Backup(
 
   /**
    * The moments at which each of these tables is restorable or does not exist. They reach from the
-   * backup's floor to its last reading, without the <b>holes</b> in which it lacks a table's rows
-   * or definition.
+   * oldest moment that the backup keeps to the last one at which it read the cluster's catalog,
+   * without the <b>holes</b> in which it lacks a table's rows or definition.
    *
-   * <p>The time between a failover's cut and the end of that cut, when the heirs have undone the
-   * later writes, is left out, because the heirs may have only parts of transactions in it. For a
-   * cut that has not ended, all later moments are left out. That does not apply to a region in
-   * {@code away}, nor to a cut that can't have touched any of the tables.
+   * <p>Each cut that may have touched the tables removes the moments from its time to its end,
+   * unless its region is in {@code away}. While a cut is under way, it removes all later moments. A
+   * cut whose time is not chosen yet removes none.
    */
   public RangeSet<HlcTimestamp> moments(List<SavedTable> tables) {
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create();
@@ -128,12 +134,11 @@ public record Backup(
 
   /**
    * Whether a cut may have undone writes to a table. Cuts undo only writes to transactional tables.
-   * For such a table, this is false only if the newest directory shows that the failed region was
-   * no home of the table: it is none now, and has lost no rows of the table in that failover or
-   * later.
+   * Such a table counts if the failed region was one of its homes: the region is a home now, or has
+   * lost rows of the table to another home in that failover or later.
    *
-   * <p>The directory can't show that if it no longer has the table or the region, or if the table
-   * was ever relocated.
+   * <p>The table also counts if the newest directory can't tell, because it no longer has the table
+   * or the region, or because the table has changed the regions that store it.
    */
   private boolean mayHaveReverted(Cut cut, SavedTable saved) {
     Directory directory = newest.directory();

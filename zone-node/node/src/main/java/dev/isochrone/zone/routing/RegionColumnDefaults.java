@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Fills in the region column of keys when the client left it empty. In a table with such a column,
  * that part of the key names the row's home, and an empty text stands for the caller's region. The
- * first gateway fills it in before forwarding, so that the receiving node can't choose another
- * region. Requests that do not match their table remain unchanged and are refused later.
+ * node that the client has called fills it in, so that no node to which the request is forwarded
+ * can choose another region. Requests that do not match their table remain unchanged and are
+ * refused later.
  */
 public final class RegionColumnDefaults {
   private RegionColumnDefaults() {}
@@ -68,7 +69,11 @@ public final class RegionColumnDefaults {
         .orElse(key);
   }
 
-  /** Adds the completed key to the answer of a write. */
+  /**
+   * Adds the completed key of the first row to the answer of a write, which has room for one key.
+   *
+   * @param writeRequest a result of {@code fill}
+   */
   public static CompletableFuture<Outcome<WriteAnswer>> withCompleteKey(
       WriteRequest writeRequest, CompletableFuture<Outcome<WriteAnswer>> answer) {
     Key first = ((KeyForm.Typed) writeRequest.rows().get(0).key()).key();
