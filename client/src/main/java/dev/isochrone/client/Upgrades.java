@@ -25,7 +25,7 @@ public final class Upgrades {
   public record UnreadyServer(String name, String region, String reason) {}
 
   /**
-   * Lets the servers write what the release before can't read, so that it can't be started again.
+   * Lets the servers write what the previous release can't read, so that it can't be started again.
    * Does nothing if a server is not ready. Idempotent.
    *
    * @param without names of servers that need not be ready; they must never run that release again

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several state machines, such as the partitions on the same nodes, can use one <i>shared
  * log</i>. Each entry of such a log has a <i>section</i> for each state machine that takes part in
- * it. A state machine can leave a shared log, and continue in another log.
+ * it. The group then drives one composite state machine, which hands the sections to the others and
+ * knows each by a number, such as that of its partition.
+ *
+ * <p>A state machine can leave a shared log, and continue in another log. It then gets the calls
+ * {@code onLeft(true)}, {@link #onLogEnd} and {@code onLeft(false)}, in this order.
  *
  * <p>Calls of {@link #apply}, {@link #install} and {@link #onLeadershipChange} never overlap. Calls
  * of {@link #onAppend} are made one at a time, in log order, and may run concurrently with them.
@@ -38,18 +42,19 @@ public interface ReplicatedStateMachine<P extends Proposal> {
   void apply(LogPosition position, ByteBuffer entry, @Nullable P proposal);
 
   /**
-   * Called instead of {@link #apply} for an entry in this member's log that is not applied, usually
-   * because the state already contains its effects. In a shared log, the entry may belong to
-   * another state machine, for example to one that has left the log.
+   * Called instead of {@link #apply} if the state already contains the entry's effects, or if the
+   * state machine has no state yet. The entry is on this member's disk all the same, so a partition
+   * notes here that the entry's encryption key is still in use. In a shared log, the entry may
+   * belong to another state machine, for example to one that has left the log.
    */
   default void onSkipped(ByteBuffer entry) {}
 
   /**
-   * Called before the first entry of a shared log.
+   * Called before the first entry of a shared log, to give this state machine access to new ones.
    *
    * @param unborn finds, by its number, a state machine of the same log that waits for its first
-   *     state, such as the child of a split. {@link #apply} may give it that state, durably and at
-   *     the entry's position
+   *     state, such as the child of a split. The parent creates that state while it applies the
+   *     split, durably and at the entry's position
    */
   default void onShared(IntFunction<Optional<ReplicatedStateMachine<?>>> unborn) {}
 
@@ -57,14 +62,15 @@ public interface ReplicatedStateMachine<P extends Proposal> {
    * Called for each entry if several state machines share the log, after {@link #apply} if the
    * entry has a section for this one.
    *
-   * @param bytesOfOthers the size of the sections for other state machines
+   * @param bytesOfOthers the size of the sections for other state machines. The log can be purged
+   *     only up to the oldest checkpoint, so an idle state machine must also follow its growth
    */
   default void onSharedEntry(LogPosition position, int bytesOfOthers) {}
 
   /**
    * Called instead of {@link #apply} for the last entry of a shared log that concerns this state
-   * machine, which continues in another log from here. Must make everything up to this position
-   * durable soon.
+   * machine, which continues in another log from here. Must begin to make everything up to this
+   * position durable, but need not wait for that.
    */
   default void onLogEnd(LogPosition position) {
     throw new UnsupportedOperationException("can't leave a shared log");
@@ -87,14 +93,16 @@ public interface ReplicatedStateMachine<P extends Proposal> {
   void onLeadershipChange(long term, boolean isLeader);
 
   /**
-   * The position up to which all effects are durable, and nothing after it. When this member
-   * starts, the log is replayed from here.
+   * The position up to which all effects are durable, so that they survive a crash of the process.
+   * When this member starts, the log is replayed from here. No later effect may be durable, except
+   * in the composite of a shared log, which returns the lowest position of its state machines.
    */
   LogPosition durableUpTo();
 
   /**
-   * The highest position of an entry with durable effects: {@link #durableUpTo}, or a later one if
-   * several state machines share the log.
+   * The highest position of an entry with durable effects. It differs from {@link #durableUpTo}
+   * only in the composite of a shared log, which returns the highest position of its state
+   * machines.
    */
   default LogPosition highestDurable() {
     return durableUpTo();

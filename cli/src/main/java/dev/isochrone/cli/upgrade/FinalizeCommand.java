@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "finalize",
     description = {
-      "Lets the servers use what the release before can't read, such as replacing lost nodes. From"
-          + " then on, that release can't be started again.",
+      "Lets the servers write the formats of the new release, which some of its features need. From"
+          + " then on, the previous release can't be started again.",
       "First checks that all servers run the new release. Exit code 3: some don't, and nothing"
           + " changes."
     },
@@ -38,7 +38,7 @@ final class FinalizeCommand extends ClientCommand {
       paramLabel = "SERVER",
       description = {
         "Lost servers that need not answer: ids of nodes, or host:port of controllers.",
-        "They must never run the release before again."
+        "They must never run the previous release again."
       })
   private List<String> without = List.of();
 
@@ -61,7 +61,7 @@ final class FinalizeCommand extends ClientCommand {
               isDryRun ? "ready" : "finalized",
               isDryRun
                   ? "all servers can read the new formats"
-                  : "the release before can't be started again");
+                  : "the previous release can't be started again");
     }
     output.print(result.json("finalized", unready.isEmpty() && !isDryRun));
     return unready.isEmpty() ? ExitCode.DONE : ExitCode.LATER;

@@ -10,13 +10,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What a request concerns: rows of a table, a whole table, or the cluster.
+ * What a request concerns: rows of a table, a whole table, or the cluster. A node permits the
+ * request only if the caller's grants cover its target.
  *
  * @param table empty for the cluster
- * @param residency the table's domain; empty if it has none or does not exist
- * @param homes every region that can be the home of a row in question; no region if they are
- *     unknown. Computed only for grants with a condition on homes
- * @param isById the request has only the id of the table, so its caller may not know the name
+ * @param residency the named set of regions that the table's rows must not leave; empty if it has
+ *     none or does not exist
+ * @param homes every region that can be the home of a row in question. Computed only for grants
+ *     with a condition on homes. Empty if the homes are unknown, and no such grant then applies
+ * @param isById the request has only the id of the table. A refusal then names the table only to a
+ *     caller that may see it
+ * @param status whether SQL's privileges and policies change which grants the request needs
  */
 public record Target(
     Optional<TableName> table,
@@ -26,10 +30,11 @@ public record Target(
     Status status) {
   /** What the privileges and policies of SQL mean for a request. */
   public enum Status {
+    /** The caller's grants alone decide. */
     ORDINARY,
     /**
      * The table has row security, and the request would bypass its policies, which only SQL
-     * applies.
+     * applies. So the caller also needs a grant of the action {@code ADMIN}.
      */
     UNFILTERED,
     /** A privilege of SQL permits the request, so it needs no grant. */
@@ -48,7 +53,11 @@ public record Target(
     this(table, residency, homes, isById, Status.ORDINARY);
   }
 
-  /** Rows of a table. */
+  /**
+   * Rows of a table. An index or a hidden copy gets the name of the table that users know, so that
+   * the same grants cover it. A dropped table keeps its hidden name, because a new table can have
+   * taken the old one.
+   */
   public static Target of(TableSpec table, Supplier<Set<Region>> homes) {
     return new Target(
         Optional.of(table.dropped().isPresent() ? table.name() : table.visibleName()),

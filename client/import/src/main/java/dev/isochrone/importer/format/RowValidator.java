@@ -34,7 +34,7 @@ public record RowValidator(Directory directory, TableSpec table) {
       int bytes = DocumentCodec.encode(document).length();
       if (bytes > DocumentCodec.BYTES_MAX) {
         throw new InvalidLineException(
-            "the row has " + bytes + " bytes; the maximum is " + DocumentCodec.BYTES_MAX + "");
+            "the row has " + bytes + " bytes; the maximum is " + DocumentCodec.BYTES_MAX);
       }
     } catch (FormatException e) {
       throw new InvalidLineException(String.valueOf(e.getMessage()));

@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * and runs are merged from time to time. Cells are ordered by key, and within a key from the newest
  * to the oldest.
  *
+ * <p>A merge costs a rewrite, and many runs make reads slow. So a flush merges only when a pass
+ * over all runs would take too much memory. Reads merge further, once several of them have followed
+ * the last flush.
+ *
  * <p>Each write has a sequence number. A <b>mark</b> is such a number, and names the state after
  * that write. A read takes a mark, and ignores later writes. A rollback to a mark records the
  * numbers after it as undone, and reads skip those as well.
@@ -49,8 +53,8 @@ public final class PrivateRows {
   private static final int MERGE_RATIO = 3;
 
   /**
-   * Reads merge the runs only at this many reads since the last flush, because a few passes over
-   * many runs are cheaper than a merge.
+   * The read with this number since the last flush merges the runs. Earlier reads don't, because a
+   * few passes over many runs are cheaper than a merge.
    */
   private static final int READS_BEFORE_MERGE = 16;
 
@@ -86,7 +90,10 @@ public final class PrivateRows {
   private long compactedBytes;
 
   private long readsSinceFlush;
+
+  /** The most memory that a pass needs for one run: a block, and a cell decoded from it. */
   private int largestBlockBytes;
+
   private Bytes highestKey = Bytes.EMPTY;
 
   /** Changes with the runs, so that scans find their place again. */
@@ -117,7 +124,10 @@ public final class PrivateRows {
     }
   }
 
-  /** Puts plain bytes in place of a row. An empty value deletes the key. */
+  /**
+   * Puts plain bytes in place of a row, for a caller that only needs a sorted map that can spill to
+   * disk. That caller reads with {@link #values}. An empty value deletes the key.
+   */
   public void put(Bytes key, Bytes value) {
     append(new Cell(key, scratch.nextSequence(), value));
   }
@@ -166,8 +176,8 @@ public final class PrivateRows {
   }
 
   /**
-   * Copies the last write of each key, and orders the copies by slot, as partitions store them.
-   * They last until the transaction ends.
+   * Copies the last write of each key, and orders the copies as partitions store them: by
+   * <b>slot</b>, which is a hash of the partition key. They last until the transaction ends.
    */
   public Iterable<EncodedWrite> sortBySlot(int partitionKeyColumns, Runnable checkCancelled) {
     PrivateRows sorted = scratch.newRows();
@@ -179,8 +189,8 @@ public final class PrivateRows {
   }
 
   /**
-   * Orders the last write of each key by slot, without a copy. Empty if the rows have many
-   * partition keys; an index has only a few.
+   * Orders the last write of each key by slot, without a copy. Gives up and returns empty if the
+   * rows have many partition keys; an index has only a few.
    *
    * <p>The keys with one partition key are adjacent, and form a group. The method finds the groups
    * by jumping from the first key of each to the end of that group, and then scans them in the
@@ -217,7 +227,10 @@ public final class PrivateRows {
     return Iterators.transform(newestCells(), Cell::encoded);
   }
 
-  /** The first key that was written twice, among rows that no rollback has touched. */
+  /**
+   * The first key that was written twice. Writes that were rolled back can count too, so call this
+   * only for rows without a rollback.
+   */
   public Optional<Key> findRepeatedKey(Runnable checkCancelled) {
     Bytes previous = Bytes.EMPTY;
     for (Iterator<Cell> cells = allCells(); cells.hasNext(); ) {
